@@ -37,6 +37,9 @@ type Allowances struct {
 	// Recovered is the time from which all faults had ended and all partitions had to have leaders (V3); 0 if there is
 	// no such time.
 	Recovered clock.Instant
+	// Stalled means that the cluster never recovered, and a rule of progress has failed for that. The final read then ends at
+	// a high watermark that may be below the leader's uncommitted records.
+	Stalled bool
 
 	Ends   []EraEnd // ordered by leader epoch within a partition
 	Damage []Damage

@@ -178,7 +178,7 @@ type Timeouts struct {
 	ElectionMax   clock.Duration // controller.quorum.election.timeout.ms plus its jitter
 	FetchTimeout  clock.Duration // controller.quorum.fetch.timeout.ms
 	BrokerSession clock.Duration // broker.session.timeout.ms
-	Recovery      clock.Duration // longest log recovery after a restart
+	Recovery      clock.Duration // longest log recovery after a restart, with the heartbeats that follow it
 	ReplicaLag    clock.Duration // replica.lag.time.max.ms
 	CatchUp       clock.Duration // missing bytes / bandwidth
 	Request       clock.Duration // request.timeout.ms of clients
@@ -188,6 +188,9 @@ type Timeouts struct {
 	TransactionCheck clock.Duration
 	Group            clock.Duration // session.timeout.ms plus the rebalance timeout of group members plus two heartbeats
 	Slack            clock.Duration
+	// Retries is what unusually long backoffs and timeouts between brokers, such as replica.fetch.backoff.ms, add to the time
+	// until followers fetch and writes complete. Share is the same for the configs of share groups. Both are 0 by default.
+	Retries, Share clock.Duration
 	// Elections is the number of consecutive split votes that the deadline of V1 allows for.
 	Elections int64
 	// Patience is for a described engine, and otherwise 0. Its leases and sessions do not follow these timeouts, so its
@@ -199,7 +202,8 @@ type Timeouts struct {
 func (t Timeouts) Longer(o Timeouts) Timeouts {
 	t.ElectionMax, t.FetchTimeout = max(t.ElectionMax, o.ElectionMax), max(t.FetchTimeout, o.FetchTimeout)
 	t.BrokerSession, t.ReplicaLag = max(t.BrokerSession, o.BrokerSession), max(t.ReplicaLag, o.ReplicaLag)
-	t.TransactionCheck = max(t.TransactionCheck, o.TransactionCheck)
+	t.TransactionCheck, t.Recovery = max(t.TransactionCheck, o.TransactionCheck), max(t.Recovery, o.Recovery)
+	t.Retries, t.Share = max(t.Retries, o.Retries), max(t.Share, o.Share)
 	return t
 }
 

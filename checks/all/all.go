@@ -58,6 +58,7 @@ type Panel struct {
 // New returns the checkers for a run with this configuration.
 func New(cfg checks.Config) *Panel {
 	p := &Panel{cfg: cfg, invariants: invariant.New(cfg), leaders: isr.New(cfg), losses: allowedloss.New(cfg), quorum: liveness.NewQuorum(cfg.Timeouts)}
+	p.background.Retries = cfg.Timeouts.Retries
 	p.immediate = []*checks.Findings{p.invariants.Findings(), p.leaders.Findings()}
 	return p
 }

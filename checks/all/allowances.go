@@ -38,6 +38,7 @@ func (p *Panel) allowances(e *End, losses *allowedloss.Losses) checks.Allowances
 		p.outside.addTo(&a)
 		p.elections.AddTo(&a)
 	}
+	a.Stalled = p.outside == nil && p.progress != nil && !p.progress.Settled() && p.progress.Findings().Failed()
 	if losses.QuorumDataLoss == nil && p.coordinated(e.Disk, losses, "__") {
 		a.Recovered = p.recovered
 	}

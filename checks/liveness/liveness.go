@@ -124,7 +124,7 @@ func DeadlinesAfter(heal clock.Instant, t checks.Timeouts) Deadlines {
 	d.V1 = base.Add(t.Slack)
 	base = base.Add(t.BrokerSession + t.Recovery)
 	d.V2 = base.Add(t.Slack)
-	base = base.Add(t.ElectionMax)
+	base = base.Add(t.ElectionMax + t.Retries)
 	d.V3 = base.Add(t.Slack + t.Patience)
 	// A leader removes a lagging replica from the ISR at a check every half lag time. So the
 	// replica may stay for one and a half of it.
@@ -401,7 +401,7 @@ func (c *Checker) inSync(p *Partition, at clock.Instant) string {
 	}
 	switch {
 	case p.MayBeOffline, p.Misaligned && c.f.Excuse(weakness.UnregisteredLeader, "V4"):
-	case len(p.ISR) != len(p.Replicas) && at >= c.due.V4 && p.Damaged > 0 && at < p.Damaged.Add(c.due.V4.Sub(c.due.V3)):
+	case len(p.ISR) != len(p.Replicas) && at >= c.due.V4 && p.Damaged > 0 && at < p.Damaged.Add(c.due.V4.Sub(c.due.V3)+c.t.Retries):
 		c.repairing = true
 	case len(p.ISR) != len(p.Replicas) && c.catchesUp(p, at):
 		c.repairing = true
@@ -411,7 +411,7 @@ func (c *Checker) inSync(p *Partition, at clock.Instant) string {
 		return slices.Contains(p.Replicas, id) || !c.f.Excuse(weakness.RemovedELRMember, "V4")
 	}):
 		return fmt.Sprintf("%s still has eligible leader replicas %v", p.Name, p.ELR)
-	case p.Idle && p.HW != p.LEO && at.Sub(last.at) >= c.t.ReplicaLag:
+	case p.Idle && p.HW != p.LEO && at.Sub(last.at) >= c.t.ReplicaLag+c.t.Retries:
 		return fmt.Sprintf("the high watermark of %s stays at %d, but the log end offset is %d", p.Name, p.HW, p.LEO)
 	}
 	return ""
@@ -439,7 +439,7 @@ func (c *Checker) catchesUp(p *Partition, at clock.Instant) bool {
 	}
 	n.seen = at
 	c.lags[p.Name] = n
-	return !fresh && (shrank || p.Lag > 0 && at.Sub(n.copied) < c.t.Slack && n.unused < c.due.V4.Sub(c.heal))
+	return !fresh && (shrank || p.Lag > 0 && at.Sub(n.copied) < c.t.Slack+c.t.Retries && n.unused < c.due.V4.Sub(c.heal))
 }
 
 // idleCommitted reports whether idle partitions are committed to the end of each replica.
@@ -467,7 +467,7 @@ func (c *Checker) progress(v *View) stall {
 		allLate, allRead := len(p.Producers) > 0, v.At >= c.due.V5 && p.AtEnd > c.heal
 		for _, client := range p.Producers {
 			written = written || client.LastProduce > c.heal
-			due := max(c.due.V5, client.Since.Add(c.t.Request+c.t.Slack))
+			due := max(c.due.V5, client.Since.Add(c.t.Request+c.t.Retries+c.t.Slack))
 			late := v.At >= c.due.V5 && v.At < due
 			allLate, allRead = allLate && late, allRead && p.AtEnd > client.LastProduce
 			if client.LastProduce > c.heal || late || !client.tries(v.At, c.t.Request+c.t.Slack) {

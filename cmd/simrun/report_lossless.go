@@ -33,7 +33,7 @@ func (d *durability) add(r *run.Result) {
 		d.outside++
 	}
 	for _, risk := range r.Risks {
-		xslices.FindOrAdd(&d.risks, risk, func(known *run.Risk) bool { return known.Setting == risk.Setting })
+		xslices.FindOrAdd(&d.risks, risk, func(known *run.Risk) bool { return known.Same(risk) })
 	}
 }
 
@@ -57,8 +57,6 @@ func printUnsafe(out *cli.Screen, indent string, risks []run.Risk) {
 
 // without returns the sums without some unsafe settings.
 func (d durability) without(risks []run.Risk) durability {
-	d.risks = xslices.Filter(d.risks, func(r run.Risk) bool {
-		return !slices.ContainsFunc(risks, func(other run.Risk) bool { return other.Setting == r.Setting })
-	})
+	d.risks = xslices.Filter(d.risks, func(r run.Risk) bool { return !slices.ContainsFunc(risks, r.Same) })
 	return d
 }

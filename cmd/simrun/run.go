@@ -134,8 +134,23 @@ func (r *runCommand) run(cmd *cobra.Command) error {
 	start := time.Now()
 	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
-	whole := r.each(ctx, first, opts, out.seed)
+	seeds, abort := context.WithCancel(ctx)
+	defer abort()
+	var unworkable error
+	whole := r.each(seeds, first, opts, func(t timed) {
+		if unworkable != nil {
+			return
+		}
+		if unworkable = checkStall(&t.Result, opts); unworkable != nil {
+			abort()
+			return
+		}
+		out.seed(t)
+	})
 	watch.End()
+	if unworkable != nil {
+		return input.Wrong(unworkable)
+	}
 	wall := time.Since(start)
 	out.shrink(ctx, failure.ShrinkTimeAfter(r.used), cmd.ErrOrStderr())
 	out.end(wall)

@@ -1,15 +1,22 @@
 package main
 
 import (
+	"cmp"
+	"encoding/binary"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"trial/checks"
-	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/wire"
+	"trial/engine/kafka"
+	"trial/internal/report/explain"
+	"trial/internal/report/recording"
+	"trial/internal/xslices"
+	"trial/sim"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -27,64 +34,92 @@ func checkOptions(first uint64, seeds int, o scenario.Options) error {
 	if o.Engine != nil || o.Mutant != "" {
 		return nil
 	}
-	return checkSettingsWork(o)
+	return checkSettingsWork(1, o) // in the default scenario, this seed has producers, groups and transactions
 }
 
-// checkSettingsWork returns an error if the user's settings keep clients from making progress even without faults. Every seed would
-// then violate a rule, although the brokers only do as they were told.
-func checkSettingsWork(o scenario.Options) error {
-	errs, stalls := runWithoutFaults(o)
-	if !stalls {
+// checkStall returns an error if a run made no progress because the user's settings can't work with its clients.
+func checkStall(res *run.Result, o scenario.Options) error {
+	if len(o.Set) == 0 || o.Engine != nil || o.Mutant != "" || !stalls(res) {
+		return nil
+	}
+	if err := cmp.Or(checkShortTimeouts(res.Plan), checkRequestSizes(res.Plan)); err != nil {
+		return err
+	}
+	return checkSettingsWork(res.Plan.Seed, o)
+}
+
+// stalls reports whether a run failed for lack of progress. V12 and V16 are about what a broker must do with any setting.
+func stalls(res *run.Result) bool {
+	rule := res.First()
+	isProgress := func(r checks.RuleInfo) bool { return r.Code == rule && r.Area == checks.AreaProgress }
+	return res.Verdict == run.Empty || rule == "SETUP" || rule != "V12" && rule != "V16" && slices.ContainsFunc(checks.Rules(), isProgress)
+}
+
+// checkSettingsWork returns an error if the user's settings keep the clients of a seed from making progress even without faults.
+// The seed would then violate a rule, although the brokers only do as they were told.
+func checkSettingsWork(seed uint64, o scenario.Options) error {
+	p, stalled := runWithoutFaults(seed, o)
+	if !stalled {
 		return nil
 	}
 	// Blame only the settings that it needs.
 	for _, s := range o.Set {
 		fewer := o
 		fewer.Set = slices.DeleteFunc(slices.Clone(o.Set), func(x plan.Setting) bool { return x == s })
-		if others, stalls := runWithoutFaults(fewer); stalls {
-			o, errs = fewer, others
+		if q, stalled := runWithoutFaults(seed, fewer); stalled {
+			o, p = fewer, q
 		}
 	}
-	var keys []string
-	for _, s := range o.Set {
-		keys = append(keys, s.Key)
-	}
-	if keys == nil { // the seeds will report the bug
+	if len(o.Set) == 0 { // the seeds will report the bug
 		return nil
 	}
-	return fmt.Errorf("with this value of %s, clients make no progress even without faults%s", strings.Join(keys, " and "), errs)
+	if err := checkRequestSizes(p); err != nil {
+		return err
+	}
+	keys := xslices.Map(o.Set, func(s plan.Setting) string { return s.Key })
+	return fmt.Errorf("with this value of %s, seed %s stalls even without faults. %s", strings.Join(keys, " and "), shortSeed(seed), explain.Stall(recording.Run(p)))
 }
 
-// runWithoutFaults runs the first seed, which in the default scenario has producers, groups and transactions. It returns the most
-// frequent error of the clients and the last one that a node has logged, and whether the run failed for lack of progress.
-func runWithoutFaults(o scenario.Options) (errs string, stalls bool) {
+func runWithoutFaults(seed uint64, o scenario.Options) (p plan.Plan, stalled bool) {
 	o.For = plan.DefaultFor
-	p, err := scenario.Draw(1, o)
+	p, err := scenario.Draw(seed, o)
 	if err != nil {
-		return "", false
+		return p, false
 	}
 	p.Faults, p.Minority = nil, plan.Minority{}
-	counts, frequent, logged := map[int16]int{}, int16(0), ""
-	res := run.Run(p, run.RunOptions{
-		OnHistory: func(e history.Event) {
-			if e.Err > 0 {
-				if counts[e.Err]++; counts[e.Err] > counts[frequent] {
-					frequent = e.Err
-				}
-			}
-		},
-		OnLog: func(_ clock.Instant, _ engine.NodeID, level engine.Level, line string) {
-			if level == engine.Error {
-				logged = "; last error in the logs: " + line
-			}
-		},
-	})
-	if frequent != 0 {
-		errs = "; brokers respond with " + wire.ErrorName(frequent)
+	res := run.Run(p, run.RunOptions{})
+	return p, stalls(&res)
+}
+
+// responseTimeouts limit how long a broker waits for a write or a request between brokers.
+var responseTimeouts = []string{
+	"offsets.commit.timeout.ms", "share.coordinator.write.timeout.ms", "request.timeout.ms", "replica.socket.timeout.ms", "controller.quorum.request.timeout.ms",
+}
+
+// checkShortTimeouts returns an error if a timeout of the user expires on the healthy network and disks of a stalled run. Only
+// some requests may then be retried without end, so a run without faults need not stall.
+func checkShortTimeouts(p plan.Plan) error {
+	for _, key := range responseTimeouts {
+		if ms := p.SettingOr(key, 0); p.IsPinned("", key) && clock.Ms(ms) < p.RoundTrip() {
+			return fmt.Errorf("%s=%d: seed %s stalls, because its writes time out; they take up to %d ms even without faults. %s",
+				key, ms, shortSeed(p.Seed), p.RoundTrip().Ms(), explain.Stall(recording.Run(p)))
+		}
 	}
-	if res.First() == "SETUP" {
-		return errs + "; " + res.Violations[0].Reason, true
+	return nil
+}
+
+// checkRequestSizes returns an error if the requests of a stalled run still exceed the user's socket.request.max.bytes after
+// its faults. Their senders retry them without end.
+func checkRequestSizes(p plan.Plan) (err error) {
+	if !p.IsPinned("", plan.RequestMaxBytes) {
+		return nil
 	}
-	isProgress := func(r checks.RuleInfo) bool { return r.Code == res.First() && r.Area == checks.AreaProgress }
-	return errs + logged, res.Verdict == run.Empty || slices.ContainsFunc(checks.Rules(), isProgress)
+	limit := kafka.RequestMaxBytes(p.BrokerSettings())
+	run.Run(p, run.RunOptions{OnSend: func(f sim.Frame, _ clock.Instant) {
+		if err == nil && !f.Response && len(f.Data) > limit && f.At > clock.Instant(p.For) {
+			err = fmt.Errorf("%s=%d: seed %s stalls, because brokers close the connection of a %s request of %d bytes: %w",
+				plan.RequestMaxBytes, limit, shortSeed(p.Seed), kmsg.NameForKey(int16(binary.BigEndian.Uint16(f.Data))), len(f.Data), engine.ErrFrameSize)
+		}
+	}})
+	return err
 }

@@ -134,8 +134,8 @@ func (l *lifecycle) sessionTimeout() clock.Duration {
 
 func (l *lifecycle) register() {
 	if l.b.h.Now().Sub(l.startedAt) > l.b.settings.ms("initial.broker.registration.timeout.ms") {
-		l.b.halt(fmt.Errorf("broker %d could not register with the controller quorum for %s%s",
-			l.b.cfg.NodeID, l.b.settings.ms("initial.broker.registration.timeout.ms"), l.cause()))
+		l.b.halt(l.withCause(fmt.Errorf("broker %d could not register with the controller quorum for %s",
+			l.b.cfg.NodeID, l.b.settings.ms("initial.broker.registration.timeout.ms"))))
 		return
 	}
 	l.inFlight = true
@@ -207,15 +207,15 @@ func (l *lifecycle) permissionHint() string {
 	return "add " + principal + " to super.users of the controllers, with semicolons between the entries"
 }
 
-// cause explains why the registration has timed out, for the error message.
-func (l *lifecycle) cause() string {
+// withCause adds to an error why the registration has timed out.
+func (l *lifecycle) withCause(timeout error) error {
 	switch {
 	case l.lastError == nil:
-		return ""
+		return timeout
 	case errors.Is(l.lastError, kerr.ClusterAuthorizationFailed):
-		return "; the last error was CLUSTER_AUTHORIZATION_FAILED: " + l.permissionHint()
+		return fmt.Errorf("%w; the last error was CLUSTER_AUTHORIZATION_FAILED: %s", timeout, l.permissionHint())
 	}
-	return "; the last error was: " + l.lastError.Error()
+	return fmt.Errorf("%w; the last error was: %w", timeout, l.lastError)
 }
 
 func registrationCode(resp kmsg.Response, err error) (code int16, ok bool) {

@@ -66,7 +66,7 @@ func (c *Cluster) judgeLosses(r *run.Result) {
 	for _, risk := range r.Risks {
 		if run.Allows(risk, r) { // a test must not be able to expect the others
 			text += "\n  unsafe: " + risk.String()
-			c.seen.LossCodes = append(c.seen.LossCodes, riskCode.Replace(risk.Setting))
+			c.seen.LossCodes = xslices.AppendNew(c.seen.LossCodes, riskCode.Replace(risk.Setting))
 		} else {
 			c.line("also unsafe, but not the cause of this loss: %v", risk)
 		}
@@ -145,7 +145,7 @@ func (t *durabilityTotals) add(d durability) {
 		t.aimed++
 	}
 	for _, risk := range d.Risks {
-		xslices.FindOrAdd(&t.risks, risk, func(known *run.Risk) bool { return known.Setting == risk.Setting })
+		xslices.FindOrAdd(&t.risks, risk, func(known *run.Risk) bool { return known.Same(risk) })
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/internal/report/recording"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
 
@@ -32,6 +34,30 @@ func allowedLoss(r *recording.Recording) (Story, bool) {
 		return Story{}, false
 	}
 	return Story{Tone: Allowed, Headline: sentence(r.Result.Losses[0].Sentence), Offset: -1}, true
+}
+
+// lostInternally tells how an internal topic lost records. No client has sent them, so it follows the replicas.
+func lostInternally(t *teller) {
+	lost := t.r.Result.InternalLoss()
+	if lost == nil || t.r.Result.Lost > 0 {
+		return
+	}
+	name := plan.PartitionName(lost.Topic, lost.Partition)
+	x := xslices.Find(t.r.Result.AllowedLosses, func(x *checks.Loss) bool { return x.Name == name && x.Case == lost.Case })
+	t.part, t.v.Partition, t.did = partOf(name), name, sentence(t.v.Reason+": "+x.Cause)
+	t.move(x.At)
+	for _, c := range x.Copies {
+		if c.By == checks.PowerFail || c.By == checks.Wipe {
+			(&life{teller: t}).unsynced(10, c.Node, x.At)
+		}
+	}
+	for _, c := range slices.Backward(t.isrChanges()) {
+		if len(c.left) > 0 && len(c.isr) > 0 && !c.elected {
+			t.tell(9, c.at, c.leader, "The ISR of %s shrank to %s", name, brokers(c.isr))
+			t.fault(8, c.left[0], 0, c.at, "")
+			break
+		}
+	}
 }
 
 // promised orders records by their acks: all, 1, 0, and unknown records last.

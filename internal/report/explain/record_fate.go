@@ -40,6 +40,10 @@ func (l *life) replicated() {
 			l.tell(8, at, node, "n%d deleted the records below offset %d (retention or DeleteRecords)", node, e.Offset)
 		}
 	}
+	// A crashed leader may resume its old epoch without the record. Only a later election makes the loss final.
+	if x := l.allowedBy(); x != nil && x.Leader > 0 && l.next != 0 && x.Leader != l.next {
+		l.tell(10, x.At, x.Leader, "n%d became the leader of %s without the record%s", x.Leader, l.part.name, chosen(x.Unclean, ", in an unclean election", ""))
+	}
 	if l.gone = clock.Instant(fate.Gone); fate.Shrunk != nil {
 		l.tell(9, clock.Instant(fate.Shrunk.At), l.leader, "The ISR of %s shrank to n%d alone", l.part.name, l.leader)
 	}

@@ -14,7 +14,7 @@ var accounts = map[string]func(*teller){
 	"W3/truncate": truncated, "W13/truncate": truncated,
 	"W3/hw": rejectedFetch, "W4/hw": highWatermark, "W12/hw": highWatermark,
 	"G9/groups": coordinatorState, "W16/producers-expired": expiredEarly, "W15/meta-apply": skippedRecord, "C3": oldImage,
-	"W19": epochCache, "W9/partition": trusted, "W9/broker": trusted,
+	"LOSS": lostInternally, "W19": epochCache, "W9/partition": trusted, "W9/broker": trusted,
 	"W11": proposed, "W2/lead": led, "W10": fencedMember,
 	"W6/serve": served, "T6/serve": abortedUnlisted, "W16/refused": refused, "T9/hw": epochKept, "G10/group-offsets-removed": expiredOffset, "W18": unsynced,
 	"G5/group-offsets": offsetsAccepted, "G9/group-promised": confirmed, "G1": twoMembers, "G8/group": neverJoined, "G9/group-offsets-told": outdatedOffset,

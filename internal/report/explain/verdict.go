@@ -103,8 +103,9 @@ func (t *teller) account() {
 			break
 		}
 	}
+	exited := ruleInfo(t.v.Rule).Area == checks.AreaProgress && t.exitedBrokers()
 	switch {
-	case t.only:
+	case t.only, exited && t.v.Partition == "" && t.v.Group == "":
 	case ruleInfo(t.v.Rule).Area == checks.AreaShares:
 		t.shareSteps(t.v.Offset)
 	case t.v.Group != "":

@@ -119,7 +119,7 @@ func (p *Plan) groupSettleTime(c *Client) clock.Duration {
 	if p.Recreates() || slices.ContainsFunc(p.Faults, func(f faults.Fault) bool { return f.After.Kind == faults.PartitionsAdded }) {
 		learn = cmp.Or(clock.Ms(int64(c.MetadataAgeMs)), client.DefaultConsumerConfig().MetadataMaxAge)
 	}
-	return learn + 2*session + clock.Ms(int64(c.MaxPollMs+c.SlowMs)) + 4*beat
+	return learn + 2*session + clock.Ms(int64(c.MaxPollMs+c.SlowMs)) + 4*beat + p.extraTime(groupWaits)
 }
 
 // Transacts reports whether clients of the plan use transactions or groups.
@@ -159,8 +159,8 @@ func (p *Plan) InternalTopics() []Topic {
 	}
 }
 
-// shareTopic returns the topic of the share coordinators.
-func (p *Plan) shareTopic() *Topic {
+// ShareTopic returns the topic of the share coordinators.
+func (p *Plan) ShareTopic() *Topic {
 	const prefix = "share.coordinator.state.topic."
 	return &Topic{
 		Name: checks.ShareTopic, Partitions: int32(p.SettingOr(prefix+"num.partitions", 50)), Replicas: int32(p.SettingOr(prefix+"replication.factor", 3)),
@@ -206,7 +206,7 @@ func (p *Plan) CheckerConfig() checks.Config {
 		c.Topics = append(c.Topics, p.CheckerTopic(&t))
 	}
 	if p.Release() == kafka.Release44 {
-		c.Topics = append(c.Topics, p.CheckerTopic(p.shareTopic()))
+		c.Topics = append(c.Topics, p.CheckerTopic(p.ShareTopic()))
 	}
 	c.Default = p.CheckerTopic(&Topic{Partitions: 1, Replicas: 1})
 	c.Topics = append(c.Topics, p.requesterTopics(c.Default)...)
@@ -309,13 +309,17 @@ func (p *Plan) timeouts() checks.Timeouts {
 	none := &Topic{}
 	ms := func(key string, def int64) clock.Duration { return clock.Ms(p.number(none, key, def)) }
 	t := checks.Timeouts{
-		ElectionMax:   2 * ms("controller.quorum.election.timeout.ms", 1000),
+		ElectionMax:   2*ms("controller.quorum.election.timeout.ms", 1000) + p.extraTime(electionWaits),
 		FetchTimeout:  ms("controller.quorum.fetch.timeout.ms", 2000),
 		BrokerSession: ms("broker.session.timeout.ms", 9000),
 		ReplicaLag:    ms("replica.lag.time.max.ms", 30_000),
 
 		TransactionCheck: ms("transaction.abort.timed.out.transaction.cleanup.interval.ms", 10_000),
+
+		Retries: p.extraTime(retryWaits),
+		Share:   p.extraTime(shareWaits),
 	}
+	t.Recovery = t.WithDefaults().Recovery + p.extraTime(registrationWaits)
 	t.Slack = t.WithDefaults().Slack + p.logOpeningTime()
 	for _, c := range p.Clients {
 		t.Request = max(t.Request, clock.Ms(int64(c.RequestMs)))

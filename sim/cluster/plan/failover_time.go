@@ -13,13 +13,13 @@ func (p *Plan) RecoveryBounds() (least, greatest clock.Duration) {
 	none := &Topic{}
 	session := clock.Ms(p.number(none, "broker.session.timeout.ms", 9000))
 	heartbeat := clock.Ms(p.number(none, "broker.heartbeat.interval.ms", 2000))
-	trip := p.roundTrip()
+	trip := p.RoundTrip()
 	return session - heartbeat - trip, session + session/8 + 2*trip
 }
 
-// roundTrip returns the longest time of a request and its response without faults, if each side
+// RoundTrip returns the longest time of a request and its response without faults, if each side
 // syncs what it writes.
-func (p *Plan) roundTrip() clock.Duration {
+func (p *Plan) RoundTrip() clock.Duration {
 	way := p.Net.Latency + p.Net.Jitter
 	if p.Net.TailOneIn > 0 {
 		way += p.Net.Tail

@@ -75,6 +75,9 @@ const (
 	UncleanElection = "unclean.leader.election.enable"
 )
 
+// RequestMaxBytes limits the size of a request. A broker closes the connection of a larger one, without a response.
+const RequestMaxBytes = "socket.request.max.bytes"
+
 // MinISR returns min.insync.replicas of a topic, which may be an internal one.
 func (p *Plan) MinISR(topic string) int {
 	t := &Topic{Name: topic}

@@ -31,9 +31,14 @@ func (r *run) checkLossless(res *Result) {
 	}
 }
 
-// CoordinatorLoss describes the first loss in an internal topic, or returns "". Lost doesn't count those, because no client reads them.
+// InternalLoss returns the first loss in an internal topic, or nil. Lost doesn't count those, because no client reads them.
+func (r *Result) InternalLoss() *PartitionLoss {
+	return xslices.Find(r.LossesIn, func(l *PartitionLoss) bool { return isInternal(l.Topic) })
+}
+
+// CoordinatorLoss describes the InternalLoss, or returns "".
 func (r *Result) CoordinatorLoss() string {
-	l := xslices.Find(r.LossesIn, func(l *PartitionLoss) bool { return isInternal(l.Topic) })
+	l := r.InternalLoss()
 	if l == nil {
 		return ""
 	}
@@ -74,8 +79,10 @@ func (m *marginWatch) addTo(res *Result) {
 			m.rate(im, l.Topic)
 		}
 	}
-	if m.w.Plan.Mode == plan.Lossless { // no power failure is aimed at offset commits, so their loss is rare
-		m.rate(im, checks.GroupTopic)
+	if m.w.Plan.Mode == plan.Lossless { // few seeds aim their power failure at the writes of coordinators
+		for _, name := range []string{checks.GroupTopic, checks.TxnTopic, checks.ShareTopic} {
+			m.rate(im, name)
+		}
 	}
 	m.risks.add(res.SentZero > 0, riskAcksZero)
 	res.Margin, res.Risks = m.result(), m.risks

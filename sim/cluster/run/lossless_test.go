@@ -49,3 +49,21 @@ func TestTopicsThatAreCreatedAnewAfterALossOfMetadataAreNoRisk(t *testing.T) {
 		t.Errorf("lost metadata: %q; risks: %v", r.Forgot, r.Risks)
 	}
 }
+
+func TestAWeakInternalTopicDecidesTheMargin(t *testing.T) {
+	p, err := plan.ParsePlan(`plan 2
+mode lossless
+for 8s
+elr true
+set min.insync.replicas=2
+set transaction.state.log.num.partitions=1
+set transaction.state.log.replication.factor=1
+topic t partitions=1 replicas=3
+client c1 transactor partitions=1 txn.id=1 every.ms=500
+`)
+	ok(t, err)
+	r := Run(p, RunOptions{})
+	if r.Failed() || r.Margin.Copies != 1 || len(r.Risks) != 1 || !strings.HasPrefix(r.Risks[0].Fix, "transaction.state.log.replication.factor=3") {
+		t.Errorf("%s, with the margin %+v and the risks %v", r.Sentence(), r.Margin, r.Risks)
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )
@@ -60,6 +61,7 @@ type marginWatch struct {
 	report func(Exposure) // may be nil
 	open   bool           // clients of the caller may create topics
 	risks  riskList
+	weak   []string // see weakInternalTopics
 
 	faultsEnd clock.Instant // of the fault phase
 
@@ -116,12 +118,27 @@ func (w window) riskier(than window) bool {
 }
 
 func newMarginWatch(w *world.Cluster, o RunOptions) *marginWatch {
-	return &marginWatch{w: w, report: o.OnExposure, open: o.staged, index: map[view.TP]*watchedPartition{}, faultsEnd: clock.Instant(w.Plan.For)}
+	m := &marginWatch{w: w, report: o.OnExposure, open: o.staged, index: map[view.TP]*watchedPartition{}, faultsEnd: clock.Instant(w.Plan.For)}
+	if !m.open && w.Plan.Mode == plan.Lossless {
+		m.weak = weakInternalTopics(w.Plan)
+	}
+	return m
 }
 
-// follows reports whether a topic is the user's. Coordinators and some generated clients have their own.
+// weakInternalTopics returns the coordinators' topics that acknowledge a single copy, if no topic of the plan does. They then
+// decide the margin.
+func weakInternalTopics(p *plan.Plan) []string {
+	isWeak := func(t plan.Topic) bool { return p.CheckerTopic(&t).Needed() == 1 }
+	if slices.ContainsFunc(p.Topics, isWeak) {
+		return nil
+	}
+	return xslices.Map(xslices.Filter(append(p.InternalTopics(), *p.ShareTopic()), isWeak), func(t plan.Topic) string { return t.Name })
+}
+
+// follows reports whether a topic is the user's, or weaker than those. Coordinators and some generated clients have their own.
 func (m *marginWatch) follows(topic string) bool {
-	return m.open && !isInternal(topic) || slices.ContainsFunc(m.w.Plan.Topics, func(t plan.Topic) bool { return t.Name == topic })
+	return m.open && !isInternal(topic) || slices.Contains(m.weak, topic) ||
+		slices.ContainsFunc(m.w.Plan.Topics, func(t plan.Topic) bool { return t.Name == topic })
 }
 
 func (m *marginWatch) onMetadata(fact engine.Fact) {
@@ -175,6 +192,10 @@ func (m *marginWatch) onFact(node int32, fact engine.Fact) {
 			p.served = f.End
 			m.update(p)
 		}
+	case *view.HWMoved: // a coordinator responds when its records are committed
+		if p := m.index[f.TP]; p != nil && f.Leader && isInternal(f.Topic) && f.To == p.logs[node].end && p.logs[node].epoch <= f.LeaderEpoch {
+			m.acknowledge(p, p.logs[node])
+		}
 	case *view.ProduceAcked:
 		if p := m.index[f.TP]; p != nil && f.Acks != 0 {
 			m.risks.add(f.Acks == 1, riskAcksOne)
@@ -182,11 +203,15 @@ func (m *marginWatch) onFact(node int32, fact engine.Fact) {
 				p.rated = im.Offset()
 				m.rate(im, f.Topic)
 			}
-			if at := (logEnd{f.Batch.LeaderEpoch, f.Batch.Last + 1}); cmp.Or(cmp.Compare(at.epoch, p.acked.epoch), cmp.Compare(at.end, p.acked.end)) > 0 {
-				p.acked = at
-				m.update(p)
-			}
+			m.acknowledge(p, logEnd{f.Batch.LeaderEpoch, f.Batch.Last + 1})
 		}
+	}
+}
+
+func (m *marginWatch) acknowledge(p *watchedPartition, at logEnd) {
+	if cmp.Or(cmp.Compare(at.epoch, p.acked.epoch), cmp.Compare(at.end, p.acked.end)) > 0 {
+		p.acked = at
+		m.update(p)
 	}
 }
 

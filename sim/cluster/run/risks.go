@@ -38,6 +38,17 @@ var (
 	riskUnclean  = Risk{Setting: plan.UncleanElection + "=true", Effect: "lets a replica lead that lacks records", Fix: plan.UncleanElection + "=false"}
 )
 
+// Same reports whether two risks differ only in their topics.
+func (r Risk) Same(other Risk) bool { return r.Setting == other.Setting && r.Fix == other.Fix }
+
+// internalFixes has the broker configs that make an internal topic safe. default.replication.factor doesn't apply to these
+// topics, and min.insync.replicas only to one of them.
+var internalFixes = map[string]struct{ replicas, minISR string }{
+	checks.GroupTopic: {"offsets.topic.replication.factor=3", plan.MinISR + "=2"},
+	checks.TxnTopic:   {"transaction.state.log.replication.factor=3", "transaction.state.log.min.isr=2"},
+	checks.ShareTopic: {"share.coordinator.state.topic.replication.factor=3", "share.coordinator.state.topic.min.isr=2"},
+}
+
 // Allows reports whether a risk allows one of the losses of a result.
 func Allows(risk Risk, r *Result) bool {
 	cases := []string{checks.CaseLastInSync, checks.CaseLastKnownLeader, checks.CaseMinISROne, checks.CaseAllUnsynced}
@@ -57,12 +68,12 @@ func Allows(risk Risk, r *Result) bool {
 	})
 }
 
-// riskList has one entry for each setting.
+// riskList has one entry for each setting and fix.
 type riskList []Risk
 
 func (list *riskList) add(applies bool, risk Risk, topics ...string) {
 	if applies {
-		known := xslices.FindOrAdd((*[]Risk)(list), risk, func(x *Risk) bool { return x.Setting == risk.Setting })
+		known := xslices.FindOrAdd((*[]Risk)(list), risk, func(x *Risk) bool { return x.Same(risk) })
 		known.Topics = xslices.Union(known.Topics, topics)
 	}
 }
@@ -72,8 +83,12 @@ func (list *riskList) addTopic(w *world.Cluster, im *image.Image, name string) {
 	t := im.Topic(name)
 	look := configs.Lookup{Image: im, Node: -1, Static: w.Plan.SettingsAt(w.Now())}
 	single, unsynced := len(t.Partitions[0].Replicas) == 1, look.Int(name, "flush.messages") != 1
-	list.add(unsynced && single, riskReplicas, name)
-	list.add(unsynced && !single && look.Int(name, plan.MinISR) == 1, riskMinISR, name)
+	replicas, minISR := riskReplicas, riskMinISR
+	if fix, ok := internalFixes[name]; ok {
+		replicas.Fix, minISR.Fix = fix.replicas+" and "+fix.minISR, fix.minISR
+	}
+	list.add(unsynced && single, replicas, name)
+	list.add(unsynced && !single && look.Int(name, plan.MinISR) == 1, minISR, name)
 	list.add(unsynced && !single && !w.Plan.ELR, riskELR)
 	list.add(!single && look.Bool(name, plan.UncleanElection), riskUnclean, name)
 }

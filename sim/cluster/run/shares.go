@@ -190,6 +190,7 @@ func (r *run) awaitShares() bool {
 	if !r.Plan.Shares() {
 		return true
 	}
+	t := r.Plan.CheckerConfig().Timeouts
 	fewest, furthest, since, step := -1, int64(0), r.Now(), checkSharesEvery
 	for {
 		if !r.until(r.Now().Add(step)) {
@@ -208,7 +209,7 @@ func (r *run) awaitShares() bool {
 			fewest, since = left, r.Now()
 		case reached > furthest: // members also need time for records that compaction may remove, and left has none of those
 			furthest, since = reached, r.Now()
-		case r.Now().Sub(since) > patience:
+		case r.Now().Sub(since) > patience+t.Retries+t.Share:
 			r.shares.overdue = due
 			return true
 		}

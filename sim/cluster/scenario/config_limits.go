@@ -85,7 +85,7 @@ var configLimits = []configLimit{
 	{why: noRoom + ", and simulated nodes share one address", least: 300, names: "max.connections max.connections.per.ip"},
 	{why: noRoom, least: 60_000, names: "group.max.session.timeout.ms transaction.max.timeout.ms"},
 	{why: noRoom, least: 1 << 15, unless: func(p *plan.Plan) bool { return len(p.Names) > 0 }, names: "message.max.bytes"},
-	{why: noRoom, least: 1 << 21, names: "socket.request.max.bytes"},
+	{why: noRoom, least: roomForAnyRequest, names: plan.RequestMaxBytes},
 	{why: "a record may wait for its whole delivery timeout, and members retry a rejected output without end", least: 300_000,
 		unless: wrongTimes, names: "log.message.timestamp.after.max.ms log.message.timestamp.before.max.ms"},
 	{why: "a group that loses its offsets cannot process exactly once", least: int64(2 * plan.MaxFor / clock.Minute), names: "offsets.retention.minutes"},

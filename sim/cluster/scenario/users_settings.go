@@ -59,7 +59,7 @@ func pin(p *plan.Plan, set []plan.Setting) error {
 func yieldToUser(p *plan.Plan) {
 	p.Yield()
 	isCompacted := p.Pins(plan.CleanupPolicy) && slices.ContainsFunc(p.Topics, func(t plan.Topic) bool { return p.Compacts(&t) })
-	limit := maxMessage(p)
+	limit := min(maxMessage(p), batchInRequest(p))
 	for i := range p.Clients {
 		c := &p.Clients[i]
 		fitTimeouts(p, c)
@@ -73,11 +73,17 @@ func yieldToUser(p *plan.Plan) {
 			c.Difficult &^= workload.DifficultKeys | workload.DifficultValues | workload.DifficultHeaders
 			c.BatchBytes, c.RecordBytes, c.EdgeBytes = min(cmp.Or(c.BatchBytes, 16_384), max(limit/2, 200)), min(c.RecordBytes, max(limit/4, 40)), 0
 		}
+		if batchInRequest(p) < 2*workload.HugeBytes { // the broker would close the connection instead of rejecting the record
+			c.Huge = 0
+		}
 	}
 }
 
 // roomForAnyRecord is the max.message.bytes that difficult records and long names need.
 const roomForAnyRecord = 1_000_000
+
+// roomForAnyRequest is the socket.request.max.bytes that producers with Kafka's max.request.size need.
+const roomForAnyRequest = 1 << 21
 
 // maxMessage returns the lowest limit that the user has set for the size of a batch.
 func maxMessage(p *plan.Plan) int {
@@ -88,6 +94,18 @@ func maxMessage(p *plan.Plan) int {
 		}
 	}
 	return limit
+}
+
+// batchInRequest returns the size of a batch with which one for each partition fits in the user's socket.request.max.bytes.
+func batchInRequest(p *plan.Plan) int {
+	limit, partitions := pinnedOr(p, plan.RequestMaxBytes, math.MaxInt32), 0
+	if limit >= roomForAnyRequest {
+		return math.MaxInt32
+	}
+	for _, t := range p.Topics {
+		partitions += int(t.Partitions)
+	}
+	return limit / max(partitions, 1)
 }
 
 func pinnedOr(p *plan.Plan, key string, none int) int {
@@ -151,6 +169,12 @@ func checkRoom(p *plan.Plan) error {
 	const heartbeat = "broker.heartbeat.interval.ms"
 	if ms, session := pinnedOr(p, heartbeat, 0), p.SessionTimeout().Ms(); int64(ms) >= session {
 		return fmt.Errorf("%s=%d: the controller would fence healthy brokers, because %s is %d", heartbeat, ms, plan.BrokerSession, session)
+	}
+	const registration = "initial.broker.registration.timeout.ms"
+	session, retry := p.SessionTimeout().Ms(), p.SettingOr(heartbeat, 2000)
+	if ms := pinnedOr(p, registration, 60_000); int64(ms) <= session+retry && len(p.Faults) > 0 && p.Engine == nil {
+		return fmt.Errorf("a broker can't restart after a crash: it gets DUPLICATE_BROKER_REGISTRATION until its old session expires (%s=%d), "+
+			"retries at intervals (%s=%d), and exits first (%s=%d)", plan.BrokerSession, session, heartbeat, retry, registration, ms)
 	}
 	for _, c := range p.ClientVersions() {
 		key := "group.max.size"

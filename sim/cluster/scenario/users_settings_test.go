@@ -4,7 +4,10 @@ import (
 	"strings"
 	"testing"
 
+	"trial/checks"
+	"trial/checks/liveness"
 	"trial/client/workload"
+	"trial/clock"
 	"trial/sim/cluster/plan"
 )
 
@@ -83,7 +86,8 @@ func TestClientsFitTheUsersSettings(t *testing.T) {
 
 func TestSettingsThatCannotWorkAreRefused(t *testing.T) {
 	for _, s := range settingsOf(`metadata.log.dir=/meta offsets.topic.replication.factor=9 offsets.topic.segment.bytes=1000
-		broker.heartbeat.interval.ms=20000 authorizer.class.name=` + plan.StandardAuthorizer) {
+		broker.session.timeout.ms=120000 initial.broker.registration.timeout.ms=1000 broker.heartbeat.interval.ms=20000
+		authorizer.class.name=` + plan.StandardAuthorizer) {
 		if _, err := Draw(1, Options{Scenario: "groups", Set: []plan.Setting{s}}); err == nil || !strings.Contains(err.Error(), s.Key) {
 			t.Errorf("%s: got %v", s.Key, err)
 		}
@@ -100,6 +104,28 @@ func TestOnlyDrawnSettingsOfAStoredPlanYield(t *testing.T) {
 		err = Override(&p, Options{Set: settingsOf("log.retention.hours=1")})
 		if got := p.Config(&p.Topics[0], "retention.ms"); err != nil || got != want {
 			t.Errorf("%q: got retention.ms=%s and %v, want %q", text, got, err, want)
+		}
+	}
+}
+
+func TestOnlyTheUsersLongWaitsExtendTheDeadlines(t *testing.T) {
+	deadlines := func(seed uint64, o Options) (checks.Timeouts, liveness.Deadlines) {
+		p, err := Draw(seed, o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		timeouts := p.CheckerConfig().Timeouts
+		return timeouts, liveness.DeadlinesAfter(0, timeouts)
+	}
+	for seed := range uint64(100) {
+		if got, _ := deadlines(seed, Options{Scenario: []string{plan.Core, plan.All}[seed%2]}); got.Retries+got.Share != 0 {
+			t.Errorf("seed %d draws a wait that the usual deadlines don't cover: %+v", seed, got)
+		}
+	}
+	const long = clock.Instant(5 * clock.Minute)
+	for _, s := range settingsOf("replica.fetch.backoff.ms=300000 replica.socket.timeout.ms=330000 controller.quorum.election.backoff.max.ms=300000") {
+		if _, d := deadlines(1, Options{Scenario: plan.Core, Set: []plan.Setting{s}}); d.V4 < long || d.V5 < long {
+			t.Errorf("%s outlasts the deadlines %+v", s.Key, d)
 		}
 	}
 }

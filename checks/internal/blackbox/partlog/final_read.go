@@ -102,7 +102,7 @@ func (c *checker) finish() {
 func (c *checker) finishSend(p *part, pos int32) {
 	o := c.ops.At(pos)
 	c.orderOfUnknown(p, o)
-	if o.class != ok || o.comp >= p.dumpSeq && (o.acked < 0 || o.acked >= p.dumpEnd) {
+	if o.class != ok || (o.comp >= p.dumpSeq || o.acks != -1 && c.a.Stalled) && (o.acked < 0 || o.acked >= p.dumpEnd) {
 		return
 	}
 	rule := c.r.l3

@@ -38,6 +38,8 @@ type List struct {
 
 // Checker is the checker. The zero value is ready to use.
 type Checker struct {
+	Retries clock.Duration // see checks.Timeouts
+
 	f         checks.Findings
 	entries   []entry
 	spare     []entry // memory for the next entries
@@ -104,7 +106,7 @@ func (c *Checker) check() {
 	var first *entry
 	var all []string
 	for i := range c.entries {
-		if e := &c.entries[i]; c.now > max(e.due, c.idleSince.Add(e.wait)).Add(limit) {
+		if e := &c.entries[i]; c.now > max(e.due, c.idleSince.Add(e.wait)).Add(limit+c.Retries) {
 			if all = append(all, e.String()); first == nil || e.due < first.due {
 				first = e
 			}

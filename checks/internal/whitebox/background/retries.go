@@ -6,7 +6,7 @@ import "trial/clock"
 // response had a transient error. what names the request and the errors; it is empty if the client repeats nothing.
 func (c *Checker) OnRetries(now, since clock.Instant, client, what string) {
 	rule := c.f.Rule("V15")
-	if rule.Evaluated++; what != "" && now > since.Add(limit) {
+	if rule.Evaluated++; what != "" && now > since.Add(limit+c.Retries) {
 		rule.Fail(-1, now, nil, "%s has repeated a request at all brokers of the idle cluster since %v: %s", client, since, what)
 	}
 }

@@ -126,7 +126,7 @@ type registration struct {
 	leader                      int32
 	leaderEpoch, partitionEpoch int32
 	replicas, isr, elr          []int32
-	adding                      []int32
+	adding, removing            []int32
 	dirs                        [][16]byte // log directory of each replica, in the order of replicas
 	dirChanged                  bool       // a directory was assigned or registered again, after which Kafka holds no election
 	unclean                     bool       // the record is an unclean election, and the checker has seen the one before it

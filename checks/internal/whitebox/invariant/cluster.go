@@ -37,7 +37,7 @@ func (c *Checker) onPartition(n int, f *view.PartitionRegistered) {
 	was := p.reg
 	p.reg = registration{
 		known: !f.Removed, removed: f.Removed, offset: f.Offset, leader: f.Leader, leaderEpoch: f.LeaderEpoch, partitionEpoch: f.PartitionEpoch,
-		replicas: slices.Clone(f.Replicas), isr: slices.Clone(f.ISR), elr: slices.Clone(f.ELR), adding: slices.Clone(f.Adding), dirs: f.Dirs,
+		replicas: slices.Clone(f.Replicas), isr: slices.Clone(f.ISR), elr: slices.Clone(f.ELR), adding: slices.Clone(f.Adding), removing: slices.Clone(f.Removing), dirs: f.Dirs,
 		dirChanged: !slices.Equal(f.Dirs, was.dirs), unclean: f.Unclean && f.PartitionEpoch == was.partitionEpoch+1,
 	}
 	p.changedAt = c.now

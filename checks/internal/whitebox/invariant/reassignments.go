@@ -16,8 +16,11 @@ func (c *Checker) checkReassignment(p *partition, was *registration, f *view.Par
 	if missed := f.PartitionEpoch != was.partitionEpoch+1; len(f.ISR) == 1 && f.LeaderEpoch != was.leaderEpoch && (missed || has(was.elr, f.Leader)) {
 		return
 	}
-	if slices.Equal(f.ISR, was.isr) && slices.Equal(f.Replicas, was.replicas) && !slices.Equal(f.Dirs, was.dirs) {
-		return // it only assigns a directory; after such an election the reassignment is still pending
+	// After such an election the reassignment is still pending. Two records bypass PartitionChangeBuilder, and so don't end it:
+	// the assignment of a directory, and the ClearElrRecord that follows a change of min.insync.replicas.
+	clearsELR := len(f.ELR) == 0 && len(f.ISR) == 1 && f.LeaderEpoch == was.leaderEpoch && slices.Equal(f.Adding, was.adding) && slices.Equal(f.Removing, was.removing)
+	if slices.Equal(f.ISR, was.isr) && slices.Equal(f.Replicas, was.replicas) && (clearsELR || !slices.Equal(f.Dirs, was.dirs)) {
+		return
 	}
 	isr := slices.DeleteFunc(slices.Clone(f.ISR), func(m int32) bool { return has(f.Removing, m) })
 	c.r.v12.Evaluated++

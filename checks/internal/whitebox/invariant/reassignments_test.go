@@ -28,6 +28,15 @@ func TestReassignmentsEnd(t *testing.T) {
 				return view.PartitionRegistered{TP: tp, Offset: o, Leader: 1, LeaderEpoch: 2, PartitionEpoch: w.pe, Replicas: []int32{1, 2, 3}, ISR: []int32{1}, ELR: []int32{2}, Removing: []int32{2, 3}}
 			})
 		}},
+		{name: "a change of min.insync.replicas clears the ELR after such an election", cfg: checks.Config{ELR: true}, events: func(w *world) {
+			w.eligible(-1, 1, nil, []int32{1, 2})
+			for _, elr := range [][]int32{{2}, nil} {
+				w.commit(func(o int64) engine.Fact {
+					w.pe++
+					return view.PartitionRegistered{TP: tp, Offset: o, Leader: 1, LeaderEpoch: 2, PartitionEpoch: w.pe, Replicas: []int32{1, 2, 3}, ISR: []int32{1}, ELR: elr, Removing: []int32{2, 3}}
+				})
+			}
+		}},
 		{name: "V12 the remaining replica is the only one in sync", want: []string{"V12"}, events: register(nil, []int32{2, 3}, []int32{1, 2, 3}, []int32{1})},
 		{name: "V12 the new replica is in sync", want: []string{"V12"}, events: register([]int32{3}, []int32{2}, []int32{1, 3, 2}, []int32{1, 2, 3})},
 		{name: "V12 only replicas to remove are left", want: []string{"V12"}, events: register(nil, []int32{3}, []int32{1, 2, 3}, []int32{1, 2, 3})},

@@ -35,6 +35,9 @@ func (c *Checker) onWeakness(n int, f *view.Weakness) {
 func (c *Checker) noteMisplaced(p *partition, was *registration, f *view.PartitionRegistered) {
 	for n := range p.reps {
 		r := &p.reps[n]
+		if len(f.ISR)+len(f.ELR) == 0 && p.lastLeader == c.id(n) {
+			continue // its election has made it the last known leader, so it stays eligible
+		}
 		switch k := eligible.Misplaced(r.misplaced, c.id(n), eligible.State{Replicas: was.replicas, ISR: was.isr}, f); {
 		case k == "" && was.leader != c.id(n): // else it may still apply its election
 			r.misplaced = ""

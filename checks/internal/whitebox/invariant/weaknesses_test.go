@@ -143,3 +143,18 @@ func TestOnlyAnUncommittedDecisionLetsATransactionStayPrepared(t *testing.T) {
 		}
 	}
 }
+
+// Otherwise the loss at its next election would count as one that the fault budget should have prevented.
+func TestARemovedELRMemberStaysMisplacedAsTheLastKnownLeader(t *testing.T) {
+	run(t, []testCase{{name: "it never began to lead", cfg: withELR, events: func(w *world) {
+		w.readdsELRMember()
+		w.elects(1, 3, 1, 2)
+		w.OnKill(w.at, 3)
+		for range 2 {
+			w.assigned(-1, 2, []int32{1, 2, 3}, nil, nil)
+		}
+		if got := w.part().rep(w.node(3)).misplaced; got != weakness.RemovedELRMember {
+			t.Errorf("n3 is misplaced by %q", got)
+		}
+	}}})
+}
