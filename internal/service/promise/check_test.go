@@ -111,7 +111,7 @@ func TestAnExcuseCoversOnlyAMissingEffect(t *testing.T) {
 func TestOnlyCrashesOfOneMachineAfterTheFaultsAreALoop(t *testing.T) {
 	var crashes []Crash
 	for i := range time.Duration(mostCrashes + 1) {
-		crashes = append(crashes, Crash{i, "a", "exit status 1"}, Crash{i, "b" + i.String(), "exit status 2"})
+		crashes = append(crashes, Crash{At: i, Machine: "a", Why: "exit status 1"}, Crash{At: i, Machine: "b" + i.String(), Why: "exit status 2"})
 	}
 	if f := CrashLoop("p", crashes, 0); f.Replica != "a" || !strings.HasPrefix(f.Headline, "p: a has crashed 6 times") {
 		t.Errorf("%s: %s", f.Replica, f.Text())

@@ -105,7 +105,10 @@ func TestAnErrorAfterAnAutomaticCommitIsToldAndTheCommitIsNotBlamed(t *testing.T
 	call := Call{At: s.now + time.Second, Machine: "app-1"}
 	s.check.Calls = func(string) []Call { return []Call{call} }
 	s.check.Printed = func(string) []Printed {
-		return []Printed{{At: 0, Text: "0 errors"}, {call.At + time.Second, "0 errors"}, {call.At + 4*time.Second, "store failed"}, {call.At + 9*time.Second, "another error"}}
+		return []Printed{
+			{At: 0, Text: "0 errors"}, {At: call.At + time.Second, Text: "0 errors"},
+			{At: call.At + 4*time.Second, Text: "store failed"}, {At: call.At + 9*time.Second, Text: "another error"},
+		}
 	}
 	s.now += time.Minute
 	f := s.broken(AtLeastOnce)
