@@ -27,6 +27,8 @@ type Machine struct {
 	ReadyAt time.Duration
 	// Lost has the files outside volumes that were lost with the program.
 	Lost []string
+	// Discarded has the times of the power failures that discarded unsynced changes.
+	Discarded []time.Duration
 
 	computer computer
 	spares   []*spare
@@ -128,7 +130,13 @@ func (m *Machine) stall(calls int, d time.Duration, began func(thread string)) {
 
 // PowerFailed gives a power failure of the node its effect on the volumes.
 func (m *Machine) PowerFailed() {
-	m.w.later(func() { m.note("loses power, and with it %d changes that were not synced", m.computer.powerFail()) })
+	m.w.later(func() {
+		lost := m.computer.powerFail()
+		m.note("loses power, and with it %d changes that were not synced", lost)
+		if lost > 0 {
+			m.Discarded = append(m.Discarded, m.w.Now())
+		}
+	})
 }
 
 func (m *Machine) note(format string, args ...any) {

@@ -47,6 +47,8 @@ type Service struct {
 	StartPeers []string `json:"startPeers,omitempty"`
 	// Cluster says that its instances connect to one another and don't use Kafka.
 	Cluster bool `json:"cluster,omitempty"`
+	// Watchers are the machines outside a cluster that may decide on its failover, as Redis Sentinel does.
+	Watchers []string `json:"watchers,omitempty"`
 	// OnlyClient says that it is the client of the guarantee linearizable, and not under test itself.
 	OnlyClient bool `json:"onlyClient,omitempty"`
 	// RenamesAtWork and RenamesInRecovery say that a cluster renames files on its volumes without faults, and after them.

@@ -12,7 +12,7 @@ import (
 
 // clusterForms are the random faults of a cluster, without their durations. They have the placeholders of clusterRow.
 var clusterForms = []string{
-	"cut {node} | {peers}", "cut {node} | {peers}", "cut {node} > {peers}", "cut {peers} > {node}", "cut {node} | {next}", "clog {node} | {peers}",
+	"cut {node} | {peers}", "cut {node} | {peers and watchers}", "cut {node} > {peers}", "cut {peers} > {node}", "cut {node} | {next}", "clog {node} | {peers}",
 	"slow {node} | {peers} by 0.3s", "pause {node}", "stall {node}", "stop {node}", "kill {node}", "power {node}", "power {node} after ack",
 	"power {peers}", "kill {all}", "power {all} after ack",
 }
@@ -52,7 +52,7 @@ func (s *Setting) clusterRound(r *engine.Stream, c *Service) (round Round) {
 	l := &lister{Setting: s, of: c}
 	for _, form := range forms {
 		lasts := tenths(r.Between(500, []clock.Duration{3 * clock.Second, failover, slowFailover}[r.Pick(3)].Ms()))
-		text := fmt.Sprintf("%v %s for %v", clock.Ms(r.Between(500, 9000)), rolesAround(c.Machines, r.Pick(len(c.Machines))).Replace(form), lasts)
+		text := fmt.Sprintf("%v %s for %v", clock.Ms(r.Between(500, 9000)), c.rolesAround(r.Pick(len(c.Machines))).Replace(form), lasts)
 		f := c.roundOf(text, 0)[0]
 		// A process that one fault has ended can't meet another one.
 		overlaps := func(o faults.Fault) bool { return f.Right == nil && o.Right == nil && sharesTarget(f, o) }

@@ -19,6 +19,8 @@ const (
 	failover = 18 * clock.Second
 	// slowFailover also outlasts Redis Sentinel's 30s, and most leases and sessions.
 	slowFailover = 45 * clock.Second
+	// isolation also outlasts a timeout of a minute, such as RabbitMQ's.
+	isolation = 65 * clock.Second
 )
 
 // For returns the setting for the services of a fault-free run. The map may be nil.
@@ -73,7 +75,7 @@ func (s *Setting) suitsClusters(f faults.Fault) bool {
 }
 
 // clusterRow is a scenario for each instance. In it {node} is that instance, and {peers} are the others, split into {half} and
-// {other half}.
+// {other half}. {peers and watchers} adds Service.Watchers.
 type clusterRow struct {
 	rank   rank
 	family Family
@@ -84,10 +86,13 @@ type clusterRow struct {
 
 func hasVolumes(s *Service) bool { return len(s.Volumes) > 0 }
 
+func isWatched(s *Service) bool { return len(s.Watchers) > 0 }
+
 func syncs(s *Service) bool { return s.has(faults.SyncRequest) }
 
 var clusterRows = []clusterRow{
-	{first, PeerFails, "{node} is isolated", "0s cut {node} | {peers} for {failover}", nil},
+	{first, PeerFails, "{node} is isolated", "0s cut {node} | {peers and watchers} for {isolation}", nil},
+	{likely, PeerFails, "{node} is isolated, but not from its watchers", "0s cut {node} | {peers} for {slow failover}", isWatched},
 	{first, Pairs, "{node} is isolated, then loses power", "0s cut {node} | {peers} for {failover}; 3s power {node} after ack within 3s for 2s", nil},
 	// The isolated instance is the only one that is up when the partition heals, so it may be elected with its old data.
 	{likely, Pairs, "{node} is isolated, then the others lose power", "0s cut {node} | {peers} for {failover}; 16s power {peers} for 4s", hasVolumes},
@@ -102,7 +107,7 @@ var clusterRows = []clusterRow{
 	{likely, Ends, "{node} loses power after a rename", "0s power {node} after rename within 20s for 2s", func(s *Service) bool { return s.RenamesAtWork }},
 	{likely, Sequences, "{node} loses power after a rename during recovery", "0s kill {node} for 5s; 4.9s power {node} after rename within 20s for 2s",
 		func(s *Service) bool { return s.RenamesInRecovery }},
-	{rare, PeerFails, "{node} is isolated for minutes", "0s cut {node} | {peers} for 3m", nil},
+	{rare, PeerFails, "{node} is isolated for minutes", "0s cut {node} | {peers and watchers} for 3m", nil},
 	{rare, PeerFails, "{node} has slow links to the others", "0s slow {node} | {peers} by 0.4s for 8s", nil},
 }
 
@@ -121,18 +126,18 @@ func (l *lister) cluster() {
 			continue
 		}
 		for i := range all {
-			fill := rolesAround(all, i)
+			fill := l.of.rolesAround(i)
 			l.require(row.rank, row.family, fill.Replace(row.name), "%s", fill.Replace(row.faults))
 		}
 	}
 	inTurn := func(fault string, gap clock.Duration) string {
 		var each []string
 		for i := range min(len(all), mostInTurn) {
-			each = append(each, fmt.Sprint(gap*clock.Duration(i), " ", rolesAround(all, i).Replace(fault)))
+			each = append(each, fmt.Sprint(gap*clock.Duration(i), " ", l.of.rolesAround(i).Replace(fault)))
 		}
 		return strings.Join(each, "; ")
 	}
-	l.require(likely, Sequences, "each instance is isolated in turn", "%s", inTurn("cut {node} | {peers} for {slow failover}", slowFailover))
+	l.require(likely, Sequences, "each instance is isolated in turn", "%s", inTurn("cut {node} | {peers and watchers} for {slow failover}", slowFailover))
 	l.require(likely, PeerFails, "each instance loses its connections in turn", "%s", inTurn("clog {node} > {peers} for 0.5s", 2*clock.Second)+"; "+
 		strings.ReplaceAll(inTurn("reset {node} | {peers}", 2*clock.Second), "s reset", ".4s reset"))
 	if hasVolumes(l.of) { // without them, an instance may need longer to copy the data back
@@ -151,8 +156,10 @@ const powerFailures = 4
 const mostInTurn = 5
 
 // rolesAround fills in the placeholders of a clusterRow for the i-th instance.
-func rolesAround(all []string, i int) *strings.Replacer {
+func (s *Service) rolesAround(i int) *strings.Replacer {
+	all := s.Machines
 	peers, list := slices.Concat(all[i+1:], all[:i]), func(names []string) string { return strings.Join(slices.Sorted(slices.Values(names)), ", ") }
 	return strings.NewReplacer("{node}", all[i], "{peers}", list(peers), "{half}", list(peers[:len(peers)/2]), "{other half}", list(peers[len(peers)/2:]),
-		"{next}", peers[0], "{beyond next}", list(peers[1:]), "{failover}", failover.String(), "{slow failover}", slowFailover.String())
+		"{next}", peers[0], "{beyond next}", list(peers[1:]), "{peers and watchers}", list(slices.Concat(peers, s.Watchers)),
+		"{failover}", failover.String(), "{isolation}", isolation.String(), "{slow failover}", slowFailover.String())
 }

@@ -55,6 +55,10 @@ var additions = []addition{
 	{5, WholeList, "a kill during a slow restore of much state"},
 	{5, WholeList, "a restore while {node} is away"},
 	{5, WholeList, "its state cannot be fetched after a restart"},
+	{5, WholeList, "{node} is isolated"},
+	{5, WholeList, "{node} is isolated, but not from its watchers"},
+	{5, WholeList, "{node} is isolated for minutes"},
+	{5, WholeList, "each instance is isolated in turn"},
 }
 
 // Since returns the first version in which the selection ran a scenario as it does today. A scenario that is derived from another

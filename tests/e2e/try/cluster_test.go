@@ -88,6 +88,41 @@ func TestLinearizableNeedsProgressAndAnHonestClient(t *testing.T) {
 	trytest.Expect(t, code, output, cli.ExitUsage, "client-1", "invoke")
 }
 
+func TestAnIsolationOutlastsTimeoutsAndIncludesTheWatchers(t *testing.T) {
+	t.Parallel()
+	watched := strings.Replace(withClient, "promises:", "  watcher: {command: STORE watcher, replicas: 2}\npromises:", 1)
+	code, output := tryStore(t, watched, "demoted-late", "--situations=store: store-1 is isolated")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: not-linearizable, events: [{kind: fault, fault: '~store-3, watcher-1, watcher-2 for'}]}")
+}
+
+func TestAConflictEndsTheRunDuringItsFault(t *testing.T) {
+	t.Parallel()
+	code, output := tryStore(t, withClient, "stale-reads", "--faults=1s cut store-3 | store-1, store-2 for 10m; 9m kill store-2 for 1s")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: not-linearizable}, faults: ['~cut']", "faults: {not: ['~kill']}")
+}
+
+func TestAPassSaysWhatTheHistoryLacks(t *testing.T) {
+	t.Parallel()
+	code, output := tryStore(t, withClient, "never-rejoins", "--faults=1s kill store-2 for 1s")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{level: gap, code: client-stopped-succeeding, text: '~process 1'}]")
+	code, output = tryStore(t, withClient, "omits-results", "--faults=1s kill store-2 for 1s")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{level: gap, code: result-missing}]")
+	code, output = tryStore(t, withClient, "overwrites", "--faults=1s power store-1 after ack for 1s")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{level: gap, code: writes-not-read}, {level: note, code: instance-not-called, text: '~store-2 or store-3'}]")
+}
+
+func TestEachComparesTheFieldsThatAgreeWithoutFaults(t *testing.T) {
+	t.Parallel()
+	const isolation = "--faults=1s cut store-3 | store-1, store-2 for 5s"
+	code, output := tryStore(t, withRows, "prints-its-name", isolation)
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "shortfalls: [], remarks: [{code: fields-not-compared, text: '~column 3$'}]")
+	unless := strings.Replace(withRows, "each: true", "each: true, unless: crashes", 1)
+	code, output = tryStore(t, unless, "changes-values", isolation)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: wrong-result, replica: store-3}")
+	code, output = tryStore(t, strings.Replace(unless, "crashes", "network", 1), "changes-values", isolation)
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{code: guarantee-suspended}]")
+}
+
 func TestAPowerFailureOfAllInstancesLosesAnUnsyncedWrite(t *testing.T) {
 	t.Parallel()
 	code, output := tryStore(t, withClient, "no-sync", "--situations=sequences")

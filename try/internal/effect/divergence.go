@@ -1,6 +1,7 @@
 package effect
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,39 +13,66 @@ import (
 	"trial/try/internal/ruling"
 )
 
-// divergence is a write that was never acknowledged, and that only some instances have. Such a write may succeed or fail, but with
-// "each: true" all instances must agree.
+// divergence is an id on which the instances disagree, although the guarantee has "each: true". Either its rows have different values, or
+// only some instances have a write that was never acknowledged. Such a write may succeed or fail, but it must do so everywhere.
 type divergence struct {
-	promise       *spec.Promise
-	id            string
-	with, without []string // instances
+	promise      *spec.Promise
+	some, others []string // instances
+	text         string
+}
+
+func comparesInstances(p *spec.Promise) bool {
+	return p.EachInstance && (p.Kind == promise.Once || p.Kind == promise.AtLeastOnce)
 }
 
 // divergences compares the rows that the instances printed in the last query.
 func (t *Tracker) divergences() (all []divergence) {
-	for _, p := range t.w.Spec.Promises {
-		if !p.EachInstance || len(p.Unless) > 0 || p.Kind != promise.Once && p.Kind != promise.AtLeastOnce {
-			continue
+	for _, p := range xslices.Filter(t.w.Spec.Promises, comparesInstances) {
+		f, byID, acked := t.flows[slices.IndexFunc(t.flows, func(f *flow) bool { return f.Promise == p })], t.copiesOf(p), map[string]bool{}
+		for _, x := range t.traffic.Acked[p.From] {
+			acked[f.by.ID(x)] = true
 		}
-		holders, instances := map[string][]string{}, t.w.Spec.Service(p.On).Machines()
-		flows := xslices.Filter(t.flows, func(f *flow) bool { return f.Promise == p })
-		for _, f := range flows {
-			for _, x := range f.log.Effects {
-				id := x.ID
-				if !f.known[id] { // a load command reports only the ids that were acknowledged
-					id = spec.GeneratedID.FindString(id)
-				}
-				holders[id] = xslices.AppendNew(holders[id], f.instance)
+		t.suspendComparison(f, byID)
+		for _, id := range slices.Sorted(maps.Keys(byID)) {
+			c := byID[id]
+			with := slices.Sorted(maps.Keys(c))
+			without := xslices.Filter(t.w.Spec.Service(p.On).Machines(), func(name string) bool { return !slices.Contains(with, name) })
+			switch {
+			case f.uncompared[id]:
+			case len(without) == 0:
+				all = append(all, t.differingFields(p, id, c)...)
+			case !acked[id]: // otherwise those instances have lost it
+				all = append(all, divergence{p, with, without, fmt.Sprintf("%s is in the rows of %s, but not of %s. Its write was never acknowledged, so all or none must have it",
+					id, phrase.List(with, "and"), phrase.List(without, "and"))})
 			}
 		}
-		delete(holders, "")
-		for _, x := range t.traffic.Acked[p.From] { // an instance that lacks one of these has lost it
-			delete(holders, flows[0].by.ID(x))
+	}
+	return all
+}
+
+// suspendComparison leaves out the ids that a fault of "unless" may have affected.
+func (t *Tracker) suspendComparison(f *flow, byID map[string]copies) {
+	until := t.Observe().SuspendedUntil(f.Promise)
+	for _, x := range t.traffic.Tried[f.From] {
+		if x.At < until {
+			f.uncompared[f.by.ID(x)] = true
 		}
-		for _, id := range slices.Sorted(maps.Keys(holders)) {
-			if without := xslices.Filter(instances, func(name string) bool { return !slices.Contains(holders[id], name) }); len(without) > 0 {
-				all = append(all, divergence{p, id, holders[id], without})
-			}
+	}
+	if until > t.w.Now() { // a load command does not report its failed attempts
+		for id := range byID { // unordered: it fills a map
+			f.uncompared[id] = true
+		}
+	}
+}
+
+// differingFields compares the fields that LearnFields has found.
+func (t *Tracker) differingFields(p *spec.Promise, id string, c copies) (all []divergence) {
+	values := c.values()
+	for _, name := range t.agreed[p] {
+		if most, others := c.dissent(values[name]); len(others) > 0 {
+			on := func(instance string) string { return cmp.Or(values[name][instance], "missing") }
+			all = append(all, divergence{p, most, others, fmt.Sprintf("%s of %s is %.80s on %s, but %.80s on %s. Without faults, they agree on that field",
+				name, id, on(most[0]), phrase.List(most, "and"), on(others[0]), others[0])})
 		}
 	}
 	return all
@@ -57,13 +85,11 @@ func (t *Tracker) judgeDivergence() (v ruling.Ruling) {
 		return v
 	}
 	d := all[0]
-	f := promise.Failure{Kind: promise.WrongResult, Service: d.promise.On, Headline: fmt.Sprintf(
-		"%s (rows): the instances have diverged: %s is in the rows of %s, but not of %s. Its write was never acknowledged, so all or none must have it",
-		spec.Name(d.promise.Kind), d.id, phrase.List(d.with, "and"), phrase.List(d.without, "and"))}
-	if len(d.with) == 1 && len(d.without) > 1 {
-		f.Replica = d.with[0]
-	} else if len(d.without) == 1 && len(d.with) > 1 {
-		f.Replica = d.without[0]
+	f := promise.Failure{Kind: promise.WrongResult, Service: d.promise.On, Headline: spec.Name(d.promise.Kind) + " (rows): the instances have diverged: " + d.text}
+	if len(d.some) == 1 && len(d.others) > 1 {
+		f.Replica = d.some[0]
+	} else if len(d.others) == 1 && len(d.some) > 1 {
+		f.Replica = d.others[0]
 	}
 	v.Failure = ruling.OfPromise(d.promise, &f)
 	return v

@@ -45,6 +45,8 @@ type flow struct {
 	first     []promise.Effect // see noteFirst
 	hasFirst  map[string]bool
 	noted     int // effects of the log
+
+	uncompared map[string]bool // the ids on which instances may disagree; see suspendComparison
 }
 
 // sighting is something that a service has done. It is an effect of the records whose ids it has.
@@ -64,7 +66,7 @@ func newFlows(s *spec.Spec, p *spec.Promise) []*flow {
 	}
 	return xslices.Map(s.Service(p.On).Machines(), func(name string) *flow {
 		f := newFlow(s, p)
-		f.instance, f.log.Name = name, p.Target()+" of "+name
+		f.instance, f.log.Name, f.uncompared = name, p.Target()+" of "+name, map[string]bool{}
 		return f
 	})
 }

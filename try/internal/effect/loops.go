@@ -12,7 +12,7 @@ func (t *Tracker) watchLoops() {
 	}
 	isDue := false
 	t.w.Witness.WatchLoops(func() { isDue = true })
-	t.w.OnTick = func() {
+	t.w.OnTick = append(t.w.OnTick, func() {
 		if !isDue {
 			return
 		}
@@ -21,7 +21,7 @@ func (t *Tracker) watchLoops() {
 		if f := t.Observe().Loop(); f != nil {
 			t.w.Accept(ruling.Ruling{Failure: ruling.OfReplica(f)})
 		}
-	}
+	})
 }
 
 // AwaitLoops is sequence.Host.AwaitLoops.

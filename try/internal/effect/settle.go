@@ -26,10 +26,11 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 	if !t.waitedInVain {
 		t.w.Witness.Waited = 0
 	}
+	diverged := len(t.divergences())
 	defer t.w.TellWait("")
 	for ; !t.w.Over(); t.w.Sleep(2 * world.Tick) {
 		t.reader.Refresh()
-		now, missing := t.w.Now(), t.Update()+len(t.divergences())
+		now, missing := t.w.Now(), t.Update()+diverged
 		if recovered == 0 && (t.w.Live.Ready() && t.w.Ready() || now > begun+world.StartLimit) {
 			recovered = now
 			t.w.Witness.Calmed(now)
@@ -50,7 +51,7 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 		}
 		settled := t.w.Witness.Settled(now)
 		wait := t.w.Wait(t.progress, max(t.progress, recovered))
-		wait.Hasty, wait.Assumed = wait.Hasty || t.tolerates(), t.assumedPace()
+		wait.Hasty, wait.Assumed = wait.Hasty || t.tolerates() && diverged == 0, t.assumedPace()
 		if missing > 0 {
 			wait.Active = max(wait.Active, t.CallsHangUntil, t.w.Programs.Unsettled())
 		}
@@ -60,7 +61,8 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 		last, waited := p.decide(t, &wait, missing > 0)
 		complete := func() bool { return missing == 0 && !thorough && (settled || now >= recovered+world.SettleLimit) }
 		if q.due(t, now, last, waited || complete()) {
-			missing = t.Update() + len(t.divergences())
+			missing, diverged = t.Update(), len(t.divergences())
+			missing += diverged
 		}
 		if q.err == nil && complete() {
 			return v

@@ -44,11 +44,13 @@ type Tracker struct {
 	queried        string          // the machine on which a command for rows ran last
 	rowsDiffer     map[string]bool // by service: its instances printed different rows in the last query
 	overdue        time.Duration   // during JudgeOverdue, later records do not count; else 0
+
+	agreed map[*spec.Promise][]string // see LearnFields
 }
 
 // New adds the endpoint to a world. Follow comes next.
 func New(w *world.World) (*Tracker, error) {
-	t := &Tracker{w: w, rowsDiffer: map[string]bool{}}
+	t := &Tracker{w: w, rowsDiffer: map[string]bool{}, agreed: map[*spec.Promise][]string{}}
 	t.endpoint = endpoint{t: t, keys: map[string]bool{}}
 	return t, w.Serve(spec.EndpointNode, spec.EndpointPort, t.endpoint.handle, t.endpoint.refuse)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -27,6 +28,8 @@ type Checker struct {
 	promise *spec.Promise // nil without the guarantee
 	history
 	recovered int // the number of rounds after whose faults the clients have made progress; the first records are one
+	watched   int // the length of the history at the last call of watch
+	gaps      []verdict.Shortfall
 }
 
 // NewChecker returns the checker of a world. It must get every line of output.
@@ -34,6 +37,7 @@ func NewChecker(w *world.World) *Checker {
 	c := &Checker{w: w, history: history{pending: map[client]*operation{}}}
 	if i := slices.IndexFunc(w.Spec.Promises, func(p *spec.Promise) bool { return p.Kind == spec.Linearizable }); i >= 0 {
 		c.promise = w.Spec.Promises[i]
+		w.OnTick = append(w.OnTick, c.watch)
 	}
 	return c
 }
@@ -47,6 +51,9 @@ func (c *Checker) Printed(l program.Line) {
 		return
 	}
 	o, err := c.add(l)
+	if c.unanswered != nil && c.gaps == nil {
+		c.gaps = c.unansweredGap(c.unanswered)
+	}
 	if o != nil && o.f != read && o.result == succeeded {
 		c.w.Programs.Acknowledged()
 		// With a late "invoke", a correct store would seem to return values from the future.
@@ -63,11 +70,6 @@ func (c *Checker) Printed(l program.Line) {
 func (c *Checker) mayStore(machine string) bool {
 	m := c.w.Machine(machine)
 	return m != nil && (m.Service.Port != 0 || len(m.Service.Volumes) > 0)
-}
-
-// IsClient reports whether a machine has printed an operation.
-func (c *Checker) IsClient(machine string) bool {
-	return slices.ContainsFunc(c.ops, func(o *operation) bool { return o.machine == machine })
 }
 
 // Completed returns the number of successful operations.
@@ -93,21 +95,57 @@ func (c *Checker) Check() (v ruling.Ruling) {
 	var stalled ruling.Ruling
 	if c.recovered <= c.w.Round() {
 		c.recovered = c.w.Round() + 1
-		stalled = c.awaitProgress()
+		stalled = c.awaitProgress(c.w.Now())
 	}
-	v = c.checkHistory(!stalled.Failed())
-	v.Add(stalled) // a wrong result says more than the stall that may follow it, so it comes first
-	return v
+	return c.checkHistory(stalled)
 }
 
-// checkHistory searches for a linearization. Unless it is final, only a conflict counts.
-func (c *Checker) checkHistory(isFinal bool) (v ruling.Ruling) {
+// Finish ends a run. It requires that the clients still make progress, and reports what their history does not show.
+func (c *Checker) Finish() (v ruling.Ruling) {
+	if c.promise == nil || c.w.Over() {
+		return v
+	}
+	if len(c.w.Faults()) > 0 {
+		since := max(c.w.Calmed(), c.w.Now()-finalReads)
+		if v = c.awaitProgress(since); !v.Failed() {
+			v.Gaps = c.awaitProcesses(since)
+		}
+	}
+	v.Gaps = slices.Concat(v.Gaps, c.gaps, c.readinessGaps(), c.kindGaps(), c.crashGaps())
+	return c.checkHistory(v)
+}
+
+// watch ends the run soon after a conflict. It searches whenever the history has grown by an eighth, which bounds the total cost.
+func (c *Checker) watch() {
+	if c.recovered == 0 || c.w.Over() || len(c.lines)-c.watched <= c.watched/8 {
+		return
+	}
+	c.watched = len(c.lines)
 	err := replay(c.lines).Check()
 	if _, conflicts := errors.AsType[linsearch.Conflict](err); conflicts {
-		f, ops := explain(c.lines)
-		f.Headline = c.promise.String() + ": " + f.Headline
-		v.Failure = ruling.OfPromise(c.promise, &f)
-		v.Failure.Operations = ops
+		c.w.Accept(ruling.Ruling{Failure: c.conflict()})
+	} else if err != nil { // the search has used up its budget, and would do so again
+		c.watched = math.MaxInt
+	}
+}
+
+func (c *Checker) conflict() *ruling.Failure {
+	f, ops := explain(c.lines)
+	f.Headline = c.promise.String() + ": " + f.Headline
+	own := ruling.OfPromise(c.promise, &f)
+	own.Operations = ops
+	return own
+}
+
+// checkHistory searches for a linearization, after a wait for progress. A wrong result says more than the stall that may follow it, so it
+// comes first. After a stall, only a conflict counts.
+func (c *Checker) checkHistory(progress ruling.Ruling) (v ruling.Ruling) {
+	if c.w.Over() {
+		return v
+	}
+	err, isFinal := replay(c.lines).Check(), !progress.Failed()
+	if _, conflicts := errors.AsType[linsearch.Conflict](err); conflicts {
+		v.Failure = c.conflict()
 	} else if isFinal && err != nil {
 		why, _, _ := strings.Cut(err.Error(), "\n") // the next line has advice for Go tests
 		v.Err = fmt.Errorf("linearizable: %s. Use more keys or longer pauses, and write each value only once", why)
@@ -115,6 +153,7 @@ func (c *Checker) checkHistory(isFinal bool) (v ruling.Ruling) {
 		inRound := xslices.Count(c.ops, func(o *operation) bool { return o.isOK() && o.called >= c.w.Began(c.w.Round()) })
 		v.Account = []coverage.Round{{Promise: c.promise, Number: c.w.Round(), Status: coverage.Checked, Records: coverage.Records{Checked: inRound}}}
 	}
+	v.Add(progress)
 	return v
 }
 
@@ -125,9 +164,11 @@ const (
 	finalReads = 5 * time.Second
 )
 
-// awaitProgress waits until a read and a write have succeeded.
-func (c *Checker) awaitProgress() (v ruling.Ruling) {
-	first, since, limit := len(c.ops), c.w.Now(), cmp.Or(c.w.WaitLimit(), world.RecoveryLimit)
+func (c *Checker) recoveryLimit() time.Duration { return cmp.Or(c.w.WaitLimit(), world.RecoveryLimit) }
+
+// awaitProgress waits until a read and a write have succeeded since a time.
+func (c *Checker) awaitProgress(since time.Duration) (v ruling.Ruling) {
+	first, limit := c.firstAt(since), c.recoveryLimit()
 	if c.w.Round() == 0 {
 		first, limit = 0, firstLimit
 	}
@@ -154,12 +195,6 @@ func (c *Checker) awaitProgress() (v ruling.Ruling) {
 			return !isSeen
 		})
 	})
-	for _, m := range c.w.Machines {
-		if m.Starting() && !slices.Contains(c.w.Retired, m.Name()) {
-			v.Gaps = append(v.Gaps, verdict.Shortfall{Code: "instance-not-ready", Subject: "recovery of " + m.Service.Name,
-				Text: "an instance of " + m.Service.Name + " never became ready again after the faults, so only the others were checked"})
-		}
-	}
 	return v
 }
 

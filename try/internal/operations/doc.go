@@ -9,7 +9,7 @@
 // # Invariants
 //
 //   - a round counts as checked only if the search has finished, and a read and a write have succeeded after its faults
-//   - a line that looks like an operation is either in the history or ends the run with an error
+//   - a line that looks like an operation is either in the history or ends the run with an error; a missing result is a gap
 //   - each result that a failure calls possible has been checked against the history up to that operation
 //
 // Not here: the faults of a cluster (internal/service), guarantees about records and rows (try/internal/effect).

@@ -5,12 +5,15 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math/big"
 	"regexp"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
 	"trial/internal/program"
+	"trial/internal/xslices"
 )
 
 // The values of "type" and "f" in a line. They are Jepsen's.
@@ -39,14 +42,37 @@ type history struct {
 	ops     []*operation // in the order of their calls
 	lines   []*operation // has each one at its call, and again at its return
 	pending map[client]*operation
+	// unanswered is the pending operation that the latest line has replaced, or nil.
+	unanswered *operation
+	clients    []string // the machines that have printed an operation
 }
 
 // looksLikeOperation matches a line that must be an operation, even if it is not valid JSON. Other output is the program's own.
 var looksLikeOperation = regexp.MustCompile(`(?i)['"]type['"]\s*:\s*['"]invoke['"]|^\s*\{.*("type"\s*:.*"f"\s*:|"f"\s*:.*"type"\s*:)`)
 
+// looksLikeResult matches a result line that has a prefix or lacks a field. A server's log could match too, so it applies only to clients.
+var looksLikeResult = regexp.MustCompile(`(?i)` + resultType + `.*` + otherField + `|` + otherField + `.*` + resultType +
+	`|^\s*\{(.*"process"\s*:.*` + knownF + `|.*` + knownF + `.*"process"\s*:)`)
+
+const (
+	resultType = `['"]type['"]\s*:\s*['"](ok|fail)['"]`
+	otherField = `['"](process|f|key|value)['"]\s*:`
+	knownF     = `"f"\s*:\s*"(read|write|cas)"`
+)
+
+// IsClient reports whether a machine has printed an operation.
+func (h *history) IsClient(machine string) bool { return slices.Contains(h.clients, machine) }
+
+// firstAt returns the index of the first operation that was called at a time or later.
+func (h *history) firstAt(at time.Duration) int {
+	return sort.Search(len(h.ops), func(i int) bool { return h.ops[i].called >= at })
+}
+
 // add parses a line of a program's output and appends it to the history. It returns nil for an ordinary log line.
 func (h *history) add(l program.Line) (*operation, error) {
-	if !strings.Contains(l.Text, "ype") || !looksLikeOperation.MatchString(l.Text) {
+	h.unanswered = nil
+	isOperation := strings.Contains(l.Text, "ype") && looksLikeOperation.MatchString(l.Text)
+	if !isOperation && !(h.IsClient(l.Machine) && looksLikeResult.MatchString(l.Text)) {
 		return nil, nil
 	}
 	kind, o, err := parse(l)
@@ -55,6 +81,7 @@ func (h *history) add(l program.Line) (*operation, error) {
 	}
 	if kind == invoke { // an earlier operation of this client stays unknown, as after a crash of the program
 		o.called, o.call = l.At, len(h.lines)
+		h.unanswered, h.clients = h.pending[o.client], xslices.AppendNew(h.clients, l.Machine)
 		h.ops, h.lines, h.pending[o.client] = append(h.ops, o), append(h.lines, o), o
 		return o, nil
 	}
@@ -97,9 +124,9 @@ func parse(l program.Line) (kind string, o *operation, err error) {
 		if json.Unmarshal(fields.Value, &pair) != nil || len(pair) != 2 {
 			return "", nil, errors.New(`the "value" of a cas must be [old, new]`)
 		}
-		o.old, o.value = textOf(pair[0]), textOf(pair[1])
+		o.old, o.value = valueOf(pair[0]), valueOf(pair[1])
 	default:
-		o.value = textOf(fields.Value)
+		o.value = valueOf(fields.Value)
 	}
 	return kind, o, nil
 }
@@ -113,8 +140,46 @@ func textOf(raw json.RawMessage) string {
 	if text, isString := value.(string); isString || value == nil {
 		return text
 	}
-	text, _ := json.Marshal(value)
-	return strings.TrimSuffix(string(text), ".0")
+	text, _ := json.Marshal(withPlainNumbers(value))
+	return string(text)
+}
+
+// valueOf is textOf for a value. A store may return the number 1.5 as "1.50". A string such as "12e3" is more likely a hexadecimal id.
+func valueOf(raw json.RawMessage) string {
+	text := textOf(raw)
+	if strings.ContainsAny(text, ".+-") {
+		return plainNumber(text)
+	}
+	return text
+}
+
+func withPlainNumbers(value any) any {
+	switch v := value.(type) {
+	case json.Number:
+		return json.Number(plainNumber(string(v)))
+	case []any:
+		for i := range v {
+			v[i] = withPlainNumbers(v[i])
+		}
+	case map[string]any:
+		for name := range v { // unordered: each entry changes by itself
+			v[name] = withPlainNumbers(v[name])
+		}
+	}
+	return value
+}
+
+// number matches a JSON number whose digits are cheap to write out.
+var number = regexp.MustCompile(`^-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d{1,3})?$`)
+
+// plainNumber writes a number exactly, without an exponent or trailing zeros. Other text stays as it is.
+func plainNumber(text string) string {
+	if !number.MatchString(text) {
+		return text
+	}
+	n, _ := new(big.Rat).SetString(text)
+	decimals, _ := n.FloatPrec()
+	return n.FloatString(decimals)
 }
 
 // shown returns a value for a report.

@@ -43,6 +43,10 @@ func TestHistories(t *testing.T) {
 		{lines: write1 + `b invoke read x; b ok read x "1"; b invoke read y; b ok read y null`},
 		{lines: write1 + `{"Type":"invoke","F":"read","Key":"x"}; {"Type":"ok","F":"read","Value":1.0}`},
 		{write1 + `{"Type":"invoke","F":"read","Key":"x"}; {"Type":"ok","F":"read","Value":null}`, `"1"`, []string{"write [x 1]", "read [x ]"}},
+		{lines: `a invoke write x 1e6; a ok write x; a invoke read x; a ok read x 1000000.00; a invoke read x; a ok read x "1.0E6"`},
+		{lines: `a invoke write x [1.5]; a ok write x; a invoke cas x [[1.50],2.5]; a ok cas x; a invoke read x; a ok read x "2.50"`},
+		{"a invoke write x 9007199254740993; a ok write x; a invoke read x; a ok read x 9007199254740992.0", `"9007199254740993"`,
+			[]string{"write [x 9007199254740993]", "read [x 9007199254740992]"}},
 		{lines: "a invoke write x 1; a info write x; b invoke read x; b ok read x null; b invoke read x; b ok read x 1"},
 		{lines: "a invoke write x 1; a invoke read x; a ok read x 1"}, // the client has restarted
 		{lines: write1 + "b invoke cas x [1,2]; b ok cas x; b invoke cas x [1,3]; b fail cas x; b invoke read x; b ok read x 2"},
@@ -73,12 +77,48 @@ func TestALineThatLooksLikeAnOperationIsNeverIgnored(t *testing.T) {
 		invoke + invoke, "INFO " + invoke, `{'type': 'invoke', 'f': 'read'}`, `{"type":"invoke","op":"read"}`,
 		"a invoke add x 1", "a invoke write x", "a invoke cas x 1", "a ok read x 1",
 		"a invoke read x; a unknown read x", "a invoke read x; a ok read x", "a invoke read x; a ok read y 1", "a invoke read x; b ok read x 1",
+		invoke + `; .{"type":"ok","f":"read","value":1}`, invoke + `; {"type":"ok","value":1}`, invoke + `; {"process":null,"f":"read","value":1}`,
 	} {
 		if _, err := record(strings.Split(lines, "; ")...); err == nil {
 			t.Errorf("%s: no error", lines)
 		}
 	}
-	if h, err := record(`{"level":"info","type":"ok","msg":"ready"}`, "{ type: invoke"); err != nil || len(h.ops) > 0 {
+	if h, err := record(`{"level":"info","type":"ok","msg":"ready"}`, "{ type: invoke", invoke, `{"type":"ok","msg":"connected"}`); err != nil || len(h.lines) != 1 {
 		t.Errorf("a log line was taken for an operation: %v", err)
+	}
+}
+
+func TestOnlyAReadOfAnEarlierWriteShowsThatItSurvivedACrash(t *testing.T) {
+	const before = "a invoke write x 1; a ok write x; a invoke read x; a ok read x 1; "
+	for after, want := range map[string]bool{
+		"a invoke read x; a ok read x 1":                                     true,
+		"a invoke cas x [1,2]; a ok cas x":                                   true,
+		"a invoke write x 2; a info write x; a invoke read x; a ok read x 1": true,
+		"a invoke write x 2; a ok write x; a invoke read x; a ok read x 2":   false,
+		"a invoke write x 1; a ok write x; a invoke read x; a ok read x 1":   false,
+		"a invoke read x; a info read x; a invoke read y; a ok read y null":  false,
+	} {
+		if h, _ := record(strings.Split(before+after, "; ")...); h.readsAcross(4*time.Millisecond) != want {
+			t.Errorf("%s: want %v", after, want)
+		}
+	}
+}
+
+func TestAKindOfOperationThatNeverSucceedsIsAGap(t *testing.T) {
+	h, _ := record("a invoke write x 1", "a ok write x", "a invoke cas x [1,2]", "a fail cas x")
+	if gaps := h.kindGaps(); len(gaps) != 2 || !gaps[0].Closed || gaps[1].Closed {
+		t.Errorf("got %+v", gaps)
+	}
+}
+
+func TestAProcessThatReplacesAnotherCountsOnce(t *testing.T) {
+	for processes, want := range map[string]int{"abab": 2, "aabb": 1, "abacbc": 2, "abcabc": 3} {
+		var lines []string
+		for _, p := range strings.Split(processes, "") {
+			lines = append(lines, p+" invoke write x 1", p+" ok write x")
+		}
+		if h, _ := record(lines...); concurrency(h.ops) != want {
+			t.Errorf("%s: got %d, want %d", processes, concurrency(h.ops), want)
+		}
 	}
 }

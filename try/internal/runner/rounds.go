@@ -57,11 +57,14 @@ func (r *run) warmUp() *rounds.Replicas {
 	r.basePoint()
 	r.addSpares()
 	r.w.Sleep(firstRest)
+	r.awaitCluster()
 	if !r.w.Over() && r.a.profile == nil {
 		r.effects.LearnOutputs()
+		r.w.Accept(r.effects.LearnFields())
 	}
 	r.w.KeepRunning()
 	r.w.SetMap(r.drawMap())
+	r.w.Accept(r.noteUncalled())
 	replicas := r.w.WatchReplicas()
 	r.branchPoint()
 	r.results.MarkWarm()
@@ -147,6 +150,8 @@ func (r *run) playRemainder() {
 func (r *run) lastChecks(replicas *rounds.Replicas) {
 	r.w.Enter("running the final checks")
 	r.w.Accept(r.effects.AwaitRollout())
+	r.watchCluster()
+	r.w.Accept(r.history.Finish())
 	r.checkWithMoreInput(func() { r.w.Accept(r.effects.CheckResponses()) })
 	if len(r.w.Faults()) > 0 {
 		r.w.Accept(r.effects.CheckAvailable())

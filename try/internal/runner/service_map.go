@@ -55,12 +55,20 @@ func (r *run) drawMap() *service.Map {
 			m.Services = append(m.Services, r.mapOf(v, r.atStart[v.Name], used[v.Name]))
 		}
 	}
-	hasCluster := slices.ContainsFunc(m.Services, func(s service.Service) bool { return s.Cluster })
-	m.WithoutKafka = (hasCluster || r.w.Spec.Promised(spec.Linearizable)) && !r.usesKafka()
-	for i := range m.Services { // any other store gets its faults as a dependency of the client
-		m.Services[i].OnlyClient = m.Services[i].OnlyClient && hasCluster
+	m.WithoutKafka = (hasCluster(m) || r.w.Spec.Promised(spec.Linearizable)) && !r.usesKafka()
+	for i := range m.Services {
+		s := &m.Services[i]
+		s.OnlyClient = s.OnlyClient && hasCluster(m) // any other store gets its faults as a dependency of the client
+		if s.Cluster {
+			s.Watchers = r.watchersOf(s.Machines)
+		}
 	}
 	return m
+}
+
+// formsCluster reports whether the instances of a service call one another, or their equals in other services.
+func (r *run) formsCluster(v *spec.Service) bool {
+	return r.calls(v.Machines(), v.Machines()) || len(r.membersWith(v)) > 1
 }
 
 // membersWith returns the members of v's cluster when each node is a separate service, such as etcd1, etcd2 and etcd3 in a Compose file.
@@ -142,7 +150,7 @@ func (r *run) mapOf(v *spec.Service, start, now usage) service.Service {
 	s.Alone, s.Lines = v.RunsAlone(), r.observer.Lines(v.Name)
 	s.MemoryLimit, s.LogsIn = v.MemoryLimit, slices.ContainsFunc(r.w.Services[v.Name].Machines(), func(m *program.Machine) bool { return m.LoggedIn })
 	s.Volumes, s.WritesFiles = v.Volumes, isNew(start.writes, now.writes)
-	s.Cluster = len(s.Requests) == 0 && (r.calls(s.Machines, s.Machines) || len(r.membersWith(v)) > 1)
+	s.Cluster = len(s.Requests) == 0 && r.formsCluster(v)
 	s.OnlyClient = !s.Cluster && len(s.Requests) == 0 && v.Port == 0 && slices.ContainsFunc(s.Machines, r.history.IsClient)
 	if s.Cluster && now.renames > r.warm[v.Name].renames {
 		s.RenamesAtWork, s.RenamesInRecovery = r.w.Round() == 0, r.w.Round() > 0

@@ -3,6 +3,7 @@ package world
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"trial/checks"
@@ -13,6 +14,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 )
@@ -56,6 +58,27 @@ func (w *World) changed(e checks.FaultEvent) {
 			m.PowerFailed()
 		}
 	}
+}
+
+// InjectedCrash is a kill or a power failure of one machine.
+type InjectedCrash struct {
+	Machine string
+	At      time.Duration
+	// LostData says that it discarded unsynced changes. A fault at an fsync or a rename doesn't count: it is aimed at a write in progress.
+	LostData bool
+}
+
+// InjectedCrashes returns those that have happened.
+func (w *World) InjectedCrashes() (all []InjectedCrash) {
+	for _, in := range xslices.Filter(w.Injector.All(), func(in *rounds.Injection) bool { return in.Action == faults.Kill || in.Action == faults.Power }) {
+		isAimed := in.Request.Kind == faults.SyncRequest || in.Request.Kind == faults.Renamed
+		for _, hit := range in.Hits {
+			for _, m := range xslices.Filter(w.Machines, func(m *program.Machine) bool { return hit.Ends(m.Name()) }) {
+				all = append(all, InjectedCrash{m.Name(), hit.Time(), !isAimed && slices.Contains(m.Discarded, hit.Time())})
+			}
+		}
+	}
+	return all
 }
 
 // AddReplica gives a service another machine.

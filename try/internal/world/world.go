@@ -54,8 +54,8 @@ type World struct {
 	Reprieve *Reprieve
 	// NoDeadline says that the guarantee within only requires the outputs, because its time is meant for the usual load and cluster.
 	NoDeadline bool
-	// OnTick, unless it is nil, is called whenever a wait has let time pass.
-	OnTick func()
+	// OnTick has the functions to call whenever a wait has let time pass.
+	OnTick []func()
 	// Retired has the machines that a handover has stopped for the rest of the run.
 	Retired []string
 	// Responses has an entry for each route that has had a request.
@@ -216,8 +216,8 @@ func (w *World) Await(limit time.Duration, done func() bool) bool {
 		if !errors.As(err, new(*sim.Violation)) { // Finish reports that
 			w.Abort(err)
 		}
-		if w.OnTick != nil {
-			w.OnTick()
+		for _, f := range w.OnTick {
+			f()
 		}
 	}
 	return false

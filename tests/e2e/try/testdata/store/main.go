@@ -23,6 +23,8 @@ var (
 	web  = http.Client{Timeout: 500 * time.Millisecond, Transport: &http.Transport{DisableKeepAlives: true}}
 	mu   sync.Mutex
 	data = map[string]string{}
+
+	polled, demoted time.Time // of the primary
 )
 
 func main() {
@@ -32,14 +34,22 @@ func main() {
 	switch name, _ := os.Hostname(); {
 	case bug == "gossips":
 		gossip()
+	case slices.Contains(os.Args, "watcher"):
+		for ; ; time.Sleep(2 * time.Second) {
+			call("store-1", http.MethodGet, "/ping")
+		}
 	case slices.Contains(os.Args, "client"):
 		client()
 	case slices.Contains(os.Args, "keys") && bug == "cannot-list" && name == "store-3" && len(data) > 10:
 		log.Fatal("too many keys")
 	case slices.Contains(os.Args, "keys"):
-		fmt.Println(strings.Join(slices.Sorted(maps.Keys(data)), "\n"))
+		for _, key := range slices.Sorted(maps.Keys(data)) {
+			fmt.Println(key, data[key], map[bool]string{true: name}[bug == "prints-its-name"])
+		}
 	case name == "store-1":
 		log.Fatal(http.ListenAndServe(":8080", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { primary(w, r, restarted) })))
+	case bug == "never-rejoins" && restarted:
+		log.Fatal(http.ListenAndServe(":8080", nil))
 	default:
 		go follow()
 		log.Fatal(http.ListenAndServe(":8080", http.HandlerFunc(forward)))
@@ -62,7 +72,12 @@ func primary(w http.ResponseWriter, r *http.Request, restarted bool) {
 	defer mu.Unlock()
 	switch key := r.URL.Path[1:]; {
 	case key == "":
+		if bug == "demoted-late" && !polled.IsZero() && time.Since(polled) > time.Minute {
+			demoted = time.Now().Add(25 * time.Second)
+		}
+		polled = time.Now()
 		_ = json.NewEncoder(w).Encode(data)
+	case r.Method == http.MethodGet && !demoted.IsZero() && time.Now().After(demoted): // it has dropped its data
 	case r.Method == http.MethodGet:
 		fmt.Fprint(w, data[key])
 	case bug == "read-only-after-restart" && restarted:
@@ -109,6 +124,9 @@ func follow() {
 	for failures, worked := 0, false; ; time.Sleep(500 * time.Millisecond) {
 		body, ok := call("store-1", http.MethodGet, "/")
 		if ok {
+			if bug == "changes-values" && worked && failures > 3 {
+				body = strings.ReplaceAll(body, `"1"`, `"2"`)
+			}
 			mu.Lock()
 			_ = json.Unmarshal([]byte(body), &data)
 			save()
@@ -136,10 +154,16 @@ func gossip() {
 }
 
 func client() {
+	for n := 0; bug == "overwrites"; n++ { // it calls only store-1, and reads only what it has just written
+		if operate(0, "k", fmt.Sprint(n), false) {
+			operate(0, "k", "", true)
+		}
+		time.Sleep(400 * time.Millisecond)
+	}
 	for process := range 3 {
 		go func() {
 			for n := 0; bug != "client-ends" || n < 8; n++ {
-				operate(process, fmt.Sprintf("<b>%d-%d", process, n))
+				operate(process, fmt.Sprint("k", rand.N(2)), fmt.Sprintf("<b>%d-%d", process, n), rand.N(2) == 0)
 				time.Sleep(400 * time.Millisecond)
 			}
 		}()
@@ -147,10 +171,10 @@ func client() {
 	time.Sleep(24 * time.Hour)
 }
 
-func operate(process int, fresh string) {
-	key, method := fmt.Sprint("k", rand.N(2)), http.MethodPut
+func operate(process int, key, fresh string, reads bool) (ok bool) {
+	method := http.MethodPut
 	line := map[string]any{"process": process, "type": "invoke", "f": "write", "key": key, "value": fresh}
-	if rand.N(2) == 0 {
+	if reads {
 		line["f"], method = "read", http.MethodGet
 	}
 	invoke, _ := json.Marshal(line)
@@ -171,5 +195,8 @@ func operate(process int, fresh string) {
 	if bug == "late-invoke" {
 		fmt.Println(string(invoke))
 	}
-	_ = json.NewEncoder(os.Stdout).Encode(line)
+	if ok = line["type"] == "ok"; ok || bug != "omits-results" {
+		_ = json.NewEncoder(os.Stdout).Encode(line)
+	}
+	return ok
 }

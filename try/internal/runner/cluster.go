@@ -1,0 +1,105 @@
+package runner
+
+import (
+	"slices"
+	"time"
+
+	"trial/faults"
+	"trial/faults/catalog"
+	"trial/internal/phrase"
+	"trial/internal/service"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
+	"trial/internal/xslices"
+	"trial/try/internal/ruling"
+)
+
+// The times that a cluster gets before and after its faults. A cluster is never idle, so each second costs CPU time.
+const (
+	// discovery, with firstRest, outlasts the 10s in which Redis Sentinel finds the replicas. Before that it can't fail over.
+	discovery = 6 * time.Second
+	// afterIsolation is for an instance that was replaced without knowing it. It may serve clients for a while, and then drop their writes.
+	// A one-way partition would show the same, so it gets the shorter time.
+	afterIsolation = 32 * time.Second
+	// afterOtherFaults is for an instance that has restarted, and joins the others at their next periodic check.
+	afterOtherFaults = 12 * time.Second
+)
+
+func hasCluster(m *service.Map) bool {
+	return slices.ContainsFunc(m.Services, func(s service.Service) bool { return s.Cluster })
+}
+
+// awaitCluster lets the instances of a cluster find each other before the faults.
+func (r *run) awaitCluster() {
+	if r.w.Over() || !hasCluster(r.drawMap()) {
+		return
+	}
+	r.w.Sleep(discovery)
+	r.warm = r.usage()
+	r.w.Sleep(firstRest)
+}
+
+// watchCluster keeps a cluster under load after the faults that hit it, and then checks it again.
+func (r *run) watchCluster() {
+	var machines []string
+	for _, s := range xslices.Filter(r.w.Outcome().Seen.Services, func(s service.Service) bool { return s.Cluster }) {
+		machines = slices.Concat(machines, s.Machines, s.Watchers)
+	}
+	var end time.Duration
+	for _, in := range r.w.Injector.Injections {
+		switch {
+		case len(in.Hits) == 0 || !slices.ContainsFunc(machines, in.Hits[0].Names):
+		case in.Action == faults.Pause || catalog.Of(in.Action).Group == catalog.Network && !in.OneWay:
+			end = r.w.Calmed() + afterIsolation
+		default:
+			end = max(end, r.w.Calmed()+afterOtherFaults)
+		}
+	}
+	if end == 0 || r.w.Over() {
+		return
+	}
+	r.traffic.Resume()
+	r.trickleWhile(func() bool { return r.w.Now() < end }, func() { r.w.Sleep(trickle) })
+	r.settle(false)
+	r.judge()
+}
+
+// watchersOf returns the machines outside a cluster that may decide on its failover, such as Redis Sentinel or the etcd of Patroni. They
+// call the cluster or get its calls, and are not its clients. A proxy looks the same, so a service that others call counts only if it is a
+// cluster itself, or if there is no other candidate.
+func (r *run) watchersOf(cluster []string) []string {
+	var likely, possible []string
+	for _, v := range r.w.Spec.Services {
+		own := v.Machines()
+		isClient := slices.ContainsFunc(r.w.Spec.LoadsAndSteps(), func(l *spec.Load) bool { return l.Service == v.Name }) ||
+			slices.ContainsFunc(own, func(name string) bool {
+				return r.history.IsClient(name) || len(r.w.Witness.Tap.UseOf(name).Requests) > 0
+			})
+		if isClient || v.Spared || v.Fragile || slices.Contains(cluster, own[0]) || !r.calls(own, cluster) && !r.calls(cluster, own) {
+			continue
+		}
+		others := xslices.Filter(r.w.Spec.MachineNames(), func(name string) bool { return !slices.Contains(cluster, name) })
+		if r.formsCluster(v) || !r.calls(others, own) {
+			likely = append(likely, own...)
+		}
+		possible = append(possible, own...)
+	}
+	if likely != nil {
+		return likely
+	}
+	return possible
+}
+
+// noteUncalled names the instances whose responses the history lacks. That is no gap, because the client of a primary rightly calls only
+// that one. A cluster that no client calls directly is behind a proxy, or serves another cluster.
+func (r *run) noteUncalled() (v ruling.Ruling) {
+	clients := xslices.Filter(r.w.Spec.MachineNames(), r.history.IsClient)
+	for _, s := range r.w.Outcome().Seen.Services {
+		uncalled := xslices.Filter(s.Machines, func(name string) bool { return !slices.Contains(clients, name) && !r.calls(clients, []string{name}) })
+		if s.Cluster && len(uncalled) > 0 && len(uncalled) < len(s.Machines) {
+			v.Notes = append(v.Notes, verdict.Notef("instance-not-called", "no client called %s before the faults; linearizable checks only the "+
+				"instances that clients call", phrase.List(uncalled, "or")))
+		}
+	}
+	return v
+}
