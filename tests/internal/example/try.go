@@ -14,9 +14,9 @@ import (
 
 // Result has the parts of the JSON of simrun try that the tests read.
 type Result struct {
-	Verdict, Failure, Text string
-	Faults, Notes          []string
-	Broken                 struct {
+	Verdict, Failure, Text, Hash string
+	Faults, Notes                []string
+	Broken                       struct {
 		Kind, Code string
 		Caveats    []string
 		Events     []struct{ Kind string }
