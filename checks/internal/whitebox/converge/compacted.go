@@ -46,10 +46,14 @@ func (c *copyOf) records() ([]record, map[uint64]int64) {
 	return list, last
 }
 
-// below returns the records below an offset.
-func below(list []record, end int64) []record {
-	n, _ := slices.BinarySearchFunc(list, end, func(r record, end int64) int { return cmp.Compare(r.Offset, end) })
-	return list[:n]
+// between returns the records with the offsets [start, end). Either bound can be inside a batch, because replicas
+// that have diverged have different batch boundaries.
+func between(list []record, start, end int64) []record {
+	index := func(offset int64) int {
+		i, _ := slices.BinarySearchFunc(list, offset, func(r record, offset int64) int { return cmp.Compare(r.Offset, offset) })
+		return i
+	}
+	return list[index(min(start, end)):index(end)]
 }
 
 // aborted returns the batches whose transaction was aborted or has no marker. An allowed loss may have
@@ -90,7 +94,8 @@ func compareCompacted(at clock.Instant, g Group, a, b *copyOf, rule *checks.Rule
 	}
 	mine, lastMine := a.records()
 	theirs, lastTheirs := b.records()
-	mine, theirs = below(mine, min(a.end, b.end)), below(theirs, min(a.end, b.end))
+	end := min(a.end, b.end)
+	mine, theirs = between(mine, g.Start, end), between(theirs, g.Start, end)
 	may := func(r *record) bool {
 		key := history.HashKey(r.Key)
 		newest, age := max(lastMine[key], lastTheirs[key]), g.Compacted.EpochMs+at.Ms()-r.Timestamp

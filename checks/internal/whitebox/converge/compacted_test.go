@@ -48,3 +48,28 @@ func TestCompactedReplicasHaveTheSameLastRecords(t *testing.T) {
 		}
 	}
 }
+
+// As an unregistered leader, n2 has overwritten the first offsets of a batch that it had lost.
+func TestCompactedLogsAreComparedFromAStartInsideABatch(t *testing.T) {
+	rec := func(offset int64, key string) Rec { return Rec{Offset: offset, Key: key, Value: "v", Ms: 9000} }
+	committed := Keyed(0, 2, 0, -1, rec(0, "a"), rec(1, "b"), rec(2, "c"))
+	for name, c := range map[string]struct {
+		n2    []byte
+		start int64
+		fails bool
+	}{
+		"it differs below the start":     {Keyed(0, 0, 0, -1, rec(0, "x")), 1, false},
+		"it ends below the start":        {Keyed(0, 0, 0, -1, rec(0, "x")), 2, false},
+		"it differs at the start":        {Keyed(0, 1, 0, -1, rec(0, "x"), rec(1, "y")), 1, true},
+		"it lacks a record at the start": {Keyed(0, 2, 0, -1, rec(0, "a"), rec(2, "c")), 1, true},
+	} {
+		d := Disk{}
+		d.Put(1, "t-0", committed)
+		d.Put(2, "t-0", c.n2)
+		topic := &converge.Compacted{Topic: checks.Topic{Compacted: true, DeleteRetention: 5 * clock.Second}}
+		g := converge.Group{Dir: "t-0", Nodes: []int32{1, 2}, Start: c.start, Growing: true, Compacted: topic}
+		if f := converge.Check(clock.Instant(10*clock.Second), d, []converge.Group{g}, nil); f.Failed() != c.fails {
+			t.Errorf("%s: violations %v, want a failure: %v", name, f.Violations(), c.fails)
+		}
+	}
+}
