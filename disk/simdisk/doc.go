@@ -7,7 +7,7 @@
 // a few words, or none if it continues a record shorter than a page. A sync clears the list. A
 // power failure undoes all changes in the list, newest first, which restores the durable image.
 // Then it applies a random subset again: each write is kept, lost or torn by sector. UseJournal limits
-// that subset to what ext4 can leave.
+// that subset by the rules of package ext4.
 //
 // A file also has the ranges that Rot and Misdirect have damaged, with the bytes that belong there. Checkers get
 // them from ReadIntact, and need no list of their own.

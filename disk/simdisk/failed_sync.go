@@ -7,14 +7,14 @@ import "slices"
 // the journal, and the next successful sync makes them durable.
 func (f *inode) applyFailedSync() {
 	for i := range f.changes {
-		f.changes[i].dropped = !f.changes[i].truncate
+		f.changes[i].Dropped = !f.changes[i].Truncate
 	}
 }
 
 // applySync applies a successful sync. Everything is durable except for writes that an earlier failed
 // sync has dropped.
 func (f *inode) applySync() {
-	if slices.ContainsFunc(f.changes, func(c change) bool { return c.dropped }) {
+	if slices.ContainsFunc(f.changes, func(c change) bool { return c.Dropped }) {
 		f.rebase()
 		return
 	}
@@ -32,9 +32,9 @@ func (f *inode) rebase() {
 	redo := f.undo()
 	for i := range f.changes {
 		switch c := &f.changes[i]; {
-		case c.truncate:
-			f.data.resize(c.end)
-		case !c.dropped:
+		case c.Truncate:
+			f.data.resize(c.End)
+		case !c.Dropped:
 			f.data.restore(redo[i])
 		}
 	}
@@ -43,11 +43,11 @@ func (f *inode) rebase() {
 	f.changes = f.changes[:0]
 	for _, r := range differing(from, durable, shown.data[:len(durable)]) {
 		f.changes = append(f.changes, change{
-			pos: r.From, end: r.To, oldSize: f.data.size, undo: f.data.piece(r.From, r.To), dropped: true,
+			Pos: r.From, End: r.To, OldSize: f.data.size, Undo: f.data.piece(r.From, r.To), Dropped: true,
 		})
 	}
 	if end > f.data.size {
-		f.changes = append(f.changes, change{pos: f.data.size, end: end, oldSize: f.data.size, dropped: true})
+		f.changes = append(f.changes, change{Pos: f.data.size, End: end, OldSize: f.data.size, Dropped: true})
 	}
 	f.data.resize(shown.end())
 	f.data.restore(shown)

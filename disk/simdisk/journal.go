@@ -4,10 +4,8 @@ import (
 	"slices"
 
 	"trial/clock"
+	"trial/disk/ext4"
 )
-
-// commitEvery is the longest time that ext4 keeps a change of metadata in memory (the mount option commit).
-const commitEvery = 5 * clock.Second
 
 // rewriteWithin stands for the time until a program closes a file that it has emptied. The volume does not see that close.
 const rewriteWithin = clock.Second
@@ -18,16 +16,7 @@ type journal struct {
 	pending []clock.Instant
 }
 
-// UseJournal makes all that a volume has durable. From then on a power failure leaves only states that ext4 can leave
-// with its default options (data=ordered, delalloc, auto_da_alloc, commit=5):
-//
-//   - changes of names and truncations survive in their order, across all files and directories
-//   - any successful sync makes all of them durable, and so does an age of five seconds
-//   - the appends to a file survive in their order, and only with the metadata from before them
-//   - each overwritten page has one of its versions since the last sync, whatever the other pages have
-//   - data that replaces a file, by a rename or after a truncation to zero, is committed as metadata is
-//
-// The sync of one file does not write the data of another.
+// UseJournal makes all that a volume has durable. From then on a power failure leaves only what the rules of package ext4 allow.
 func UseJournal(v *Volume) {
 	WriteBack(v)
 	v.journal = &journal{}
@@ -63,24 +52,19 @@ func (v *Volume) orderLast(f *inode) {
 		return
 	}
 	c := &f.changes[len(f.changes)-1]
-	if c.truncate && c.end == 0 {
+	if c.Truncate && c.End == 0 {
 		f.rewriteUntil = v.tl.Now().Add(rewriteWithin)
 	}
-	if c.truncate || v.tl.Now() < f.rewriteUntil {
-		c.entry = v.nextChange()
+	if c.Truncate || v.tl.Now() < f.rewriteUntil {
+		c.Entry = v.nextChange()
 	}
-	c.after = v.numChanges
+	c.After = v.numChanges
 }
 
 // orderReplacement ties the data of a file to the latest entry, a rename by which it has replaced another file.
 func (v *Volume) orderReplacement(f *inode) {
-	if v.journal == nil {
-		return
-	}
-	for i := range f.changes {
-		if c := &f.changes[i]; c.entry == 0 {
-			c.entry = v.numChanges
-		}
+	if v.journal != nil {
+		ext4.Flush(f.changes, v.numChanges)
 	}
 }
 
@@ -88,14 +72,15 @@ func (v *Volume) orderReplacement(f *inode) {
 func (v *Volume) loseInOrder(l loss) {
 	young := int64(0)
 	for _, at := range v.journal.pending {
-		if v.tl.Now().Sub(at) < commitEvery {
+		if v.tl.Now().Sub(at) < ext4.CommitEvery {
 			young++
 		}
 	}
-	last := v.numChanges - young + l.prefix(young)
+	last := v.numChanges - young + l.Prefix(young)
 	for _, f := range v.inodes {
 		if len(f.changes) > 0 {
-			f.loseAfter(last, l)
+			ext4.Replay(replayed{f, f.undo()}, f.changes, last, l)
+			f.changes = nil
 		}
 		f.rewriteUntil = 0
 	}
@@ -106,8 +91,8 @@ func (v *Volume) loseInOrder(l loss) {
 	v.recount()
 }
 
-// prefix returns how many of n things survive, if they do so in their order.
-func (l loss) prefix(n int64) int64 {
+// Prefix returns how many of n things survive, if they do so in their order.
+func (l loss) Prefix(n int64) int64 {
 	switch {
 	case l.mood == 0:
 		return 0
@@ -117,69 +102,27 @@ func (l loss) prefix(n int64) int64 {
 	return [3]int64{0, l.draw.Between(0, n), n}[l.draw.N(3)]
 }
 
-// loseAfter changes the content of f to its state after a power failure that keeps the journal up to the entry last.
-func (f *inode) loseAfter(last int64, l loss) {
-	var appended int64
-	for _, c := range f.changes {
-		if !c.truncate && c.end > c.oldSize {
-			appended += c.end - c.pos
-		}
-	}
-	w := writtenPages{loss: l, data: &f.data, last: last, appendable: l.prefix(appended), stale: map[int64]bool{}}
-	redo := f.undo()
-	for i := range f.changes {
-		c := &f.changes[i]
-		if c.truncate && c.entry > last {
-			break // later writes went to blocks that the file does not have
-		}
-		if c.truncate {
-			f.data.resize(c.end)
-			continue
-		}
-		for pos := c.pos; pos < c.end; {
-			end := min(c.end, pos+pageBytes-pos%pageBytes)
-			w.apply(c, redo[i].part(pos, end))
-			pos = end
-		}
-	}
-	f.changes = nil
+// KeepsPage implements ext4.Luck.
+func (l loss) KeepsPage() bool { return l.fate() == 0 }
+
+// replayed is a file whose changes were undone.
+type replayed struct {
+	*inode
+	redo []*piece
 }
 
-// writtenPages chooses the writes to one file that had reached the disk at a power failure.
-type writtenPages struct {
-	loss
-	data       *content
-	last       int64          // the last entry of the journal that survives
-	appendable int64          // how many more bytes of appends survive
-	stale      map[int64]bool // pages that have lost a write, and so lose all later ones
-}
-
-// apply keeps or loses the part of a write that is in one page.
-func (w *writtenPages) apply(c *change, p *piece) {
-	page := p.pos / pageBytes
-	var kept bool
-	switch {
-	case c.entry != 0 && c.entry <= w.last && !c.dropped:
-		kept = true
-	case p.end() > c.oldSize:
-		w.appendable -= int64(len(p.data))
-		kept = w.appendable >= 0 && c.after <= w.last && !w.stale[page]
-		if !kept {
-			w.appendable = 0
-		}
-	case !w.stale[page] && p.end() <= w.data.size:
-		// A write into a hole needs a new block, which is metadata.
-		kept = w.fate() == 0 && (c.after <= w.last || w.hasData(page))
-	}
-	if kept {
-		w.data.restore(p)
+// Keep implements ext4.File.
+func (f replayed) Keep(i int, from, to int64) {
+	if f.changes[i].Truncate {
+		f.data.resize(to)
 	} else {
-		w.stale[page] = true
+		f.data.restore(f.redo[i].part(from, to))
 	}
 }
 
-func (w *writtenPages) hasData(page int64) bool {
+// HasData implements ext4.File.
+func (f replayed) HasData(_ int, at int64) bool {
 	var b [pageBytes]byte
-	w.data.read(page*pageBytes, b[:])
+	f.data.read(at, b[:])
 	return slices.Max(b[:]) != 0
 }

@@ -3,26 +3,18 @@ package simdisk
 import (
 	"slices"
 
+	"trial/disk/ext4"
 	"trial/engine"
 )
 
 // SectorBytes is the unit that a disk writes completely or not at all.
 const SectorBytes = 512
 
-// pageBytes is the unit of the page cache. It limits the size of one change that several adjacent appends share.
-const pageBytes = 4096
+// pageBytes limits the size of one change that several adjacent appends share.
+const pageBytes = ext4.PageBytes
 
-// change is one unsynced write or truncation of a file.
-type change struct {
-	truncate bool
-	dropped  bool  // a failed sync has dropped this write: no later sync makes it durable
-	pos, end int64 // written range; for a truncation end is the new size
-	oldSize  int64
-	undo     *piece // the bytes that were overwritten or truncated; nil for none
-
-	// With a journal: the number of the latest entry at its time, and that of the entry that makes it durable, or 0.
-	after, entry int64
-}
+// change is one unsynced write or truncation of a file. Without a journal, its After and Entry are 0.
+type change = ext4.Change[*piece]
 
 // wrote records an unsynced write of n bytes at pos. Call it before the content changes.
 func (f *inode) wrote(pos int64, n int) {
@@ -30,26 +22,26 @@ func (f *inode) wrote(pos int64, n int) {
 	if pos == f.data.size { // an append
 		if k := len(f.changes) - 1; k >= 0 {
 			last := &f.changes[k]
-			if !last.truncate && !last.dropped && last.entry == 0 && last.end == pos && end-last.pos <= pageBytes {
-				last.end = end
+			if !last.Truncate && !last.Dropped && last.Entry == 0 && last.End == pos && end-last.Pos <= pageBytes {
+				last.End = end
 				return
 			}
 		}
-		f.changes = append(f.changes, change{pos: pos, end: end, oldSize: pos})
+		f.changes = append(f.changes, change{Pos: pos, End: end, OldSize: pos})
 		return
 	}
-	c := change{pos: pos, end: end, oldSize: f.data.size}
+	c := change{Pos: pos, End: end, OldSize: f.data.size}
 	if pos < f.data.size {
-		c.undo = f.data.piece(pos, min(end, f.data.size))
+		c.Undo = f.data.piece(pos, min(end, f.data.size))
 	}
 	f.changes = append(f.changes, c)
 }
 
 // resized records an unsynced truncation. Call it before the content changes.
 func (f *inode) resized(size int64) {
-	c := change{truncate: true, end: size, oldSize: f.data.size}
+	c := change{Truncate: true, End: size, OldSize: f.data.size}
 	if size < f.data.size {
-		c.undo = f.data.piece(size, min(f.data.blankFrom(size), f.data.size))
+		c.Undo = f.data.piece(size, min(f.data.blankFrom(size), f.data.size))
 	}
 	f.changes = append(f.changes, c)
 }
@@ -58,10 +50,10 @@ func (f *inode) resized(size int64) {
 func (f *inode) firstUnsynced() int64 {
 	first := f.data.size
 	for _, c := range f.changes {
-		if c.truncate {
-			first = min(first, c.end, c.oldSize)
+		if c.Truncate {
+			first = min(first, c.End, c.OldSize)
 		} else {
-			first = min(first, c.pos, c.oldSize)
+			first = min(first, c.Pos, c.OldSize)
 		}
 	}
 	return first
@@ -77,9 +69,9 @@ func (f *inode) unsyncedBytes() int64 {
 
 // undoChange undoes c. All later changes must have been undone before.
 func (f *inode) undoChange(c *change) {
-	f.data.resize(c.oldSize)
-	if c.undo != nil {
-		f.data.restore(c.undo)
+	f.data.resize(c.OldSize)
+	if c.Undo != nil {
+		f.data.restore(c.Undo)
 	}
 }
 
@@ -88,8 +80,8 @@ func (f *inode) undo() (redo []*piece) {
 	redo = make([]*piece, len(f.changes))
 	for i := len(f.changes) - 1; i >= 0; i-- {
 		c := &f.changes[i]
-		if !c.truncate {
-			redo[i] = f.data.piece(c.pos, c.end)
+		if !c.Truncate {
+			redo[i] = f.data.piece(c.Pos, c.End)
 		}
 		f.undoChange(c)
 	}
@@ -122,17 +114,17 @@ func (l loss) fate() int {
 // loseUnsynced changes the content of f to its state after a power failure.
 func (f *inode) loseUnsynced(l loss) {
 	full := f.data.size
-	truncated := slices.ContainsFunc(f.changes, func(c change) bool { return c.truncate })
+	truncated := slices.ContainsFunc(f.changes, func(c change) bool { return c.Truncate })
 	redo := f.undo()
 	durable := f.data.size
 	for i := range f.changes {
 		c := &f.changes[i]
 		switch fate := l.fate(); {
-		case fate == 0 && c.truncate:
-			f.data.resize(c.end)
+		case fate == 0 && c.Truncate:
+			f.data.resize(c.End)
 		case fate == 0:
 			f.data.restore(redo[i])
-		case fate == 2 && !c.truncate:
+		case fate == 2 && !c.Truncate:
 			f.tear(redo[i], l.draw)
 		}
 	}

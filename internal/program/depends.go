@@ -61,7 +61,13 @@ func (m *Machine) Awaited() *Need {
 // long ago, so a power failure must not undo that.
 func (m *Machine) keepInitialState(done *bool) {
 	if !*done && m.Service.needed {
-		m.computer.sync()
+		m.computer.assumeSynced(true)
 	}
 	*done = true
+}
+
+// PutUnderTest takes keepInitialState back for the machine's service. A store that is under test must sync its first files itself.
+func (m *Machine) PutUnderTest() {
+	m.Service.needed = false
+	m.computer.assumeSynced(false)
 }

@@ -170,7 +170,7 @@ func (c *fakeComputer) kill() []string {
 	return nil
 }
 
-func (c *fakeComputer) sync()                    { c.syncs++ }
+func (c *fakeComputer) assumeSynced(bool)        { c.syncs++ }
 func (c *fakeComputer) dir() string              { return c.m.Service.Dir }
 func (c *fakeComputer) address(to string) string { return to }
 func (c *fakeComputer) port() int                { return c.m.Service.Port }

@@ -27,8 +27,8 @@ type Machine struct {
 	ReadyAt time.Duration
 	// Lost has the files outside volumes that were lost with the program.
 	Lost []string
-	// Discarded has the times of the power failures that discarded unsynced changes.
-	Discarded []time.Duration
+	// PowerLosses has the power failures that discarded unsynced changes.
+	PowerLosses []PowerLoss
 
 	computer computer
 	spares   []*spare
@@ -53,6 +53,7 @@ type Machine struct {
 	probes               probeState
 	ailing               bool          // a probe has failed, and the liveness probe has not succeeded since
 	restartAt            time.Duration // after the latest crash
+	interrupted          time.Duration // when a fault last ended the working program
 	// previous says that the machine has Service.Previous, and nextPrevious that its next start has.
 	previous, nextPrevious bool
 	// replacing says that a rollout has stopped the machine and will start it, and removed that one has stopped it for good.
@@ -126,17 +127,6 @@ func (m *Machine) stall(calls int, d time.Duration, began func(thread string)) {
 	if !atLine {
 		m.computer.stall(calls, d, tell)
 	}
-}
-
-// PowerFailed gives a power failure of the node its effect on the volumes.
-func (m *Machine) PowerFailed() {
-	m.w.later(func() {
-		lost := m.computer.powerFail()
-		m.note("loses power, and with it %d changes that were not synced", lost)
-		if lost > 0 {
-			m.Discarded = append(m.Discarded, m.w.Now())
-		}
-	})
 }
 
 func (m *Machine) note(format string, args ...any) {
@@ -272,12 +262,13 @@ func (m *Machine) pause(on bool) {
 // stop asks the program to end. It is killed if it takes too long.
 func (m *Machine) stop() {
 	m.stopAsked = false
+	m.noteInterruption()
 	if !m.Running() {
 		m.leave()
 		return
 	}
 	if m.probes.verdict != "" { // the stop has begun, and now it is the caller who starts the machine again
-		m.Exits, m.probes.verdict = append(m.Exits, Exit{At: m.w.Now(), Cause: m.probes.verdict}), ""
+		m.Exits, m.probes.verdict = append(m.Exits, Exit{Began: m.begun, At: m.w.Now(), Cause: m.probes.verdict}), ""
 		return
 	}
 	m.terminate(m.Service.Grace)
@@ -322,6 +313,7 @@ func (m *Machine) overdue(grace time.Duration) {
 
 // killed is called when a fault has ended the node.
 func (m *Machine) killed() {
+	m.noteInterruption()
 	if m.Running() {
 		m.note("is killed")
 	}
@@ -378,7 +370,7 @@ func (m *Machine) exited(status supervisor.Status) {
 // restartAfter notes an exit that no fault has caused, and applies the restart policy.
 func (m *Machine) restartAfter(status supervisor.Status) {
 	now := m.w.Now()
-	e := Exit{now, status, m.probes.verdict}
+	e := Exit{m.begun, now, status, m.probes.verdict}
 	m.Exits, m.probes.verdict = append(m.Exits, e), ""
 	if !m.restarts(e) {
 		m.done = true

@@ -233,9 +233,9 @@ func (c *realComputer) listens() bool {
 	return err == nil && conn.Close() == nil
 }
 
-func (c *realComputer) powerFail() int                         { return 0 }
+func (c *realComputer) powerFail() []supervisor.FileLoss       { return nil }
 func (c *realComputer) install()                               {}
-func (c *realComputer) sync()                                  {}
+func (c *realComputer) assumeSynced(bool)                      {}
 func (c *realComputer) dir() string                            { return c.folder.work }
 func (c *realComputer) stall(int, time.Duration, func(string)) {}
 func (c *realComputer) address(to string) string               { return c.gateway.address(to) }

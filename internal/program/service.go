@@ -160,8 +160,8 @@ func (s *Service) Pick(n int) *Machine {
 
 // Exit is the end of a program that no fault has caused.
 type Exit struct {
-	At     time.Duration
-	Status supervisor.Status
+	Began, At time.Duration
+	Status    supervisor.Status
 	// Cause says why a probe has stopped the program, or is "".
 	Cause string
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"trial/internal/phrase"
 )
@@ -19,6 +20,39 @@ func (m *Machine) EndsAtEachStart() string {
 		return fmt.Sprintf("%s exited after each of its %d starts, most recently with %v", m.name, n, m.Exits[n-1])
 	}
 	return ""
+}
+
+// longestStart is how long a program may take to fail at its start, or to become ready after a fault.
+const longestStart = time.Minute
+
+func (m *Machine) noteInterruption() {
+	if m.Running() && (m.interrupted == 0 || m.ready) {
+		m.interrupted = m.w.Now()
+	}
+}
+
+// FailedRestart says that a program has not worked since a fault ended it.
+type FailedRestart struct {
+	Since    time.Duration // the time of the fault
+	From, To time.Duration // of the start that Text describes
+	Text     string
+}
+
+// FailedRestart returns nil unless the program exits at each start after a fault, or hangs in its start.
+func (m *Machine) FailedRestart() *FailedRestart {
+	if m.interrupted == 0 || m.Service.Job || m.ready {
+		return nil
+	}
+	list := slices.DeleteFunc(slices.Clone(m.Exits), func(e Exit) bool { return e.Began < m.interrupted })
+	switch {
+	case slices.ContainsFunc(list, func(e Exit) bool { return e.At-e.Began > longestStart }): // it has worked since
+	case len(list) > 0:
+		return &FailedRestart{m.interrupted, list[0].Began, list[0].At, fmt.Sprintf("%s exited (%v), and has not recovered in %s",
+			m.name, list[0], phrase.Count(len(list), "restart"))}
+	case m.Running() && m.w.Now()-m.begun > longestStart:
+		return &FailedRestart{m.interrupted, m.begun, m.w.Now(), m.name + " is not ready since its restart: " + m.NotReady()}
+	}
+	return nil
 }
 
 // Starting reports whether a machine can still become ready, or its health check has no result yet.

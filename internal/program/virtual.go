@@ -167,14 +167,14 @@ func (c virtualComputer) start(command supervisor.Command) (func(syscall.Signal)
 	return p.SignalService, err
 }
 
-func (c virtualComputer) kill() []string              { return c.Kill() }
-func (c virtualComputer) powerFail() int              { return c.PowerFail() }
-func (c virtualComputer) pause(on bool)               { c.Pause(on) }
-func (c virtualComputer) address(to string) string    { return to }
-func (c virtualComputer) port() int                   { return c.m.Service.Port }
-func (c virtualComputer) file(name string) string     { return path.Join(filesAt, name) }
-func (c virtualComputer) readFile(path string) []byte { return c.ReadFile(path) }
-func (c virtualComputer) waiting() []string           { return c.Waiting() }
+func (c virtualComputer) kill() []string                   { return c.Kill() }
+func (c virtualComputer) powerFail() []supervisor.FileLoss { return c.PowerFail() }
+func (c virtualComputer) pause(on bool)                    { c.Pause(on) }
+func (c virtualComputer) address(to string) string         { return to }
+func (c virtualComputer) port() int                        { return c.m.Service.Port }
+func (c virtualComputer) file(name string) string          { return path.Join(filesAt, name) }
+func (c virtualComputer) readFile(path string) []byte      { return c.ReadFile(path) }
+func (c virtualComputer) waiting() []string                { return c.Waiting() }
 
 func (c virtualComputer) stall(calls int, d time.Duration, began func(string)) {
 	c.Stall(calls, d, began)

@@ -2,5 +2,5 @@
 
 package program
 
-func (c virtualComputer) dir() string { return c.m.Release().Dir }
-func (c virtualComputer) sync()       { c.Sync() }
+func (c virtualComputer) dir() string          { return c.m.Release().Dir }
+func (c virtualComputer) assumeSynced(on bool) { c.AssumeSynced(on) }

@@ -99,9 +99,9 @@ func (frozenComputer) start(supervisor.Command) (func(syscall.Signal), error) {
 	return func(syscall.Signal) {}, nil
 }
 
-func (frozenComputer) kill() []string { return nil }
-func (frozenComputer) powerFail() int { return 0 }
-func (frozenComputer) pause(bool)     {}
+func (frozenComputer) kill() []string                   { return nil }
+func (frozenComputer) powerFail() []supervisor.FileLoss { return nil }
+func (frozenComputer) pause(bool)                       {}
 
 // Stacks returns the stacks of the machine's JVMs, Go programs and agents, after Freeze. It changes nothing of the cluster.
 func (m *Machine) Stacks() []supervisor.Dump {

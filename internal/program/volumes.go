@@ -1,6 +1,7 @@
 package program
 
 import (
+	"strings"
 	"time"
 
 	"trial/faults"
@@ -43,6 +44,29 @@ func (m *Machine) VolumeWrites() []supervisor.FileWrite {
 	}
 	return nil
 }
+
+// PowerLoss is the effect of a power failure on the volumes of a machine.
+type PowerLoss struct {
+	At    time.Duration
+	Files []supervisor.FileLoss
+}
+
+// PowerFailed gives a power failure of the node its effect on the volumes.
+func (m *Machine) PowerFailed() {
+	m.w.later(func() {
+		files := m.computer.powerFail()
+		m.note("loses power")
+		for _, f := range files {
+			m.note("%s %s, because it was not synced", m.Relative(f.Path), f.Effect)
+		}
+		if len(files) > 0 {
+			m.PowerLosses = append(m.PowerLosses, PowerLoss{m.w.Now(), files})
+		}
+	})
+}
+
+// Relative shortens a path below the machine's working directory.
+func (m *Machine) Relative(path string) string { return strings.TrimPrefix(path, m.computer.dir()+"/") }
 
 // BreakVolumes implements world.GuestVolumes.
 func (g process) BreakVolumes(f faults.Fault, met func(what string)) (end func() bool) {

@@ -125,10 +125,10 @@ type computer interface {
 	start(c supervisor.Command) (signal func(syscall.Signal), err error)
 	// kill ends all processes. It returns the files that are lost with them.
 	kill() []string
-	// powerFail returns the number of changes in volumes that are lost.
-	powerFail() int
-	// sync makes all changes in volumes durable.
-	sync()
+	// powerFail returns the files in volumes that have lost changes.
+	powerFail() []supervisor.FileLoss
+	// assumeSynced makes all changes in volumes durable, or takes that back.
+	assumeSynced(on bool)
 	// install gives a machine without processes the files of its release. The volumes stay.
 	install()
 	// dir returns the working directory as the programs see it.

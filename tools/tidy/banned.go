@@ -11,7 +11,7 @@ import (
 // Deterministic are the packages whose code runs in simulations. A goroutine, a clock or an
 // unordered map there would make seeds impossible to replay.
 var Deterministic = []string{
-	"clock", "clock/virtual", "engine", "internal/testkit/echo", "engine/kafka/...", "client/...", "net/simnet", "disk/simdisk", "faults/...",
+	"clock", "clock/virtual", "engine", "internal/testkit/echo", "engine/kafka/...", "client/...", "net/simnet", "disk/ext4", "disk/simdisk", "faults/...",
 	"checks", "checks/...", "sim", "sim/climate", "sim/inject", "sim/cluster/...", "internal/brokers/observe", "internal/service", "sim/trialrun", "internal/linsearch", "internal/record", "internal/record/codec", "internal/wire", "internal/must", "internal/javahash", "internal/mutant", "cmd/simrun/internal/explore",
 }
 

@@ -3,17 +3,13 @@
 package supervisor
 
 import (
-	"bytes"
-	"maps"
 	"slices"
+
+	"trial/disk/ext4"
 )
 
-// Volumes behave like ext4 with its defaults. Changes of directories become durable in their order: with any sync, or after
-// commitEvery. Data becomes durable with a sync of its file, or after writeBack.
-const (
-	commitEvery = 5 * second
-	writeBack   = 30 * second
-)
+// writeBack is the age at which Linux writes the data of a file without a sync.
+const writeBack = 30 * second
 
 // Linux may write earlier, and does so when much is waiting. That bounds the memory of what a power failure could bring back.
 const (
@@ -22,26 +18,19 @@ const (
 	mostOldBytes  = 64 << 20 // of overwritten pages
 )
 
-// unsynced has what a file contained before the changes that are not durable yet.
-type unsynced struct {
-	size     int64
-	smallest int64            // size since then
-	pages    map[int64][]byte // by offset
-	bytes    int64            // that count for mostOldBytes
-	mapped   bool             // writes are not seen, so pages has all pages that are not zero
-	early    bool             // it is durable as soon as its latest change is done
-	timer    timer
-	place    int // index in journal.files
-}
-
 // journal has the changes of a machine's volumes that are not durable yet.
 type journal struct {
 	changes []change
 	files   []*inode
+	// committed is the number of changes before those. Changes have numbers from 1, and assumed is the last one before AssumeSynced.
+	committed, assumed int64
 
 	heldFiles           int
 	heldBytes, oldBytes int64
 }
+
+// latest returns the number of the latest change.
+func (j *journal) latest() int64 { return j.committed + int64(len(j.changes)) }
 
 // edit sets an entry of a directory.
 type edit struct {
@@ -50,7 +39,7 @@ type edit struct {
 	to   *inode
 }
 
-// change is an atomic change of directories.
+// change is an atomic change of directories. One without edits only orders a change of a file, such as a truncation, among the others.
 type change struct {
 	at    int64
 	undo  []edit
@@ -95,14 +84,15 @@ func (m *Machine) log(c change) {
 
 func (m *Machine) commitOldChanges() {
 	j := &m.journal
-	for len(j.changes) > 0 && (j.changes[0].at < m.s.now-commitEvery || j.heldFiles > mostHeldFiles || j.heldBytes > mostHeldBytes) {
-		m.commitChanges(1)
+	for len(j.changes) > 0 && (j.changes[0].at < m.s.now-int64(ext4.CommitEvery) || j.heldFiles > mostHeldFiles || j.heldBytes > mostHeldBytes) {
+		m.commitThrough(j.committed + 1)
 	}
 }
 
-// commitChanges makes the n oldest changes of directories durable.
-func (m *Machine) commitChanges(n int) {
+// commitThrough makes the journal durable up to the change with a number.
+func (m *Machine) commitThrough(number int64) {
 	j := &m.journal
+	n := max(number-j.committed, 0)
 	for _, c := range j.changes[:n] {
 		j.heldFiles, j.heldBytes = j.heldFiles-c.files, j.heldBytes-c.bytes
 		for _, e := range c.undo {
@@ -114,81 +104,7 @@ func (m *Machine) commitChanges(n int) {
 			}
 		}
 	}
-	j.changes = j.changes[n:]
-}
-
-// preserve keeps the durable content of a part of a file that is about to be written.
-func (m *Machine) preserve(in *inode, offset, n int64) {
-	if u := m.unsyncedOf(in); u != nil {
-		for at := offset &^ (pageSize - 1); at < min(offset+n, u.size) && !u.mapped && !u.early; at += pageSize {
-			m.keepPage(in, at)
-		}
-	}
-}
-
-// preserveFilled is preserve for a part that becomes a hole, or is cut off.
-func (m *Machine) preserveFilled(in *inode, from, to int64) {
-	if u := m.unsyncedOf(in); u != nil && !u.mapped {
-		for _, at := range in.data.filled(from, min(to, u.size)) {
-			m.keepPage(in, at)
-		}
-	}
-}
-
-// unsyncedOf returns the state of a file that is about to change, or nil if it is on no volume.
-func (m *Machine) unsyncedOf(in *inode) *unsynced {
-	if in.unsynced != nil && in.unsynced.early {
-		m.commit(in)
-	}
-	if in.volume && in.unsynced == nil {
-		size := in.size()
-		in.unsynced = &unsynced{size: size, smallest: size, pages: map[int64][]byte{}, place: len(m.journal.files)}
-		in.unsynced.timer.fire = func() { m.commit(in) }
-		m.s.timers.set(&in.unsynced.timer, m.s.now+writeBack)
-		m.journal.files = append(m.journal.files, in)
-	}
-	return in.unsynced
-}
-
-var zeroPage = make([]byte, pageSize)
-
-func (m *Machine) keepPage(in *inode, at int64) {
-	u, j := in.unsynced, &m.journal
-	if u.early || u.pages[at] != nil {
-		return
-	}
-	page := in.takeDurablePage(at)
-	if bytes.Equal(page, zeroPage) {
-		u.pages[at] = zeroPage
-		return
-	}
-	u.pages[at] = page
-	if !u.mapped {
-		u.bytes, j.oldBytes = u.bytes+pageSize, j.oldBytes+pageSize
-	}
-	if j.oldBytes > mostOldBytes {
-		j.oldBytes, u.bytes, u.pages, u.early = j.oldBytes-u.bytes, 0, nil, true
-		in.dropped = nil // it is not known any more which of them are written again
-	}
-}
-
-// mapped keeps all of a file that programs can change in their memory.
-func (m *Machine) mapped(in *inode) {
-	in.isMapped = true
-	if u := m.unsyncedOf(in); u != nil && !u.mapped {
-		u.mapped = true
-		for _, at := range in.data.filled(0, u.size) {
-			m.keepPage(in, at)
-		}
-	}
-}
-
-// preserveSize is preserve for a change of the size.
-func (m *Machine) preserveSize(in *inode, size int64) {
-	m.preserveFilled(in, size, never)
-	if in.unsynced != nil {
-		in.unsynced.smallest = min(in.unsynced.smallest, size)
-	}
+	j.changes, j.committed = j.changes[n:], j.committed+n
 }
 
 // forget drops what a file contained before.
@@ -203,14 +119,20 @@ func (m *Machine) forget(in *inode) {
 	in.unsynced, j.files, j.oldBytes = nil, j.files[:len(j.files)-1], j.oldBytes-u.bytes
 }
 
-// commit makes the data of a file durable.
+// commit makes the data of a file durable, and the part of the journal that precedes it.
 func (m *Machine) commit(in *inode) {
-	wasMapped := in.unsynced != nil && in.unsynced.mapped
+	u := in.unsynced
+	if u == nil {
+		return
+	}
 	m.forget(in)
+	if n := len(u.changes); n > 0 {
+		m.commitThrough(u.changes[n-1].After)
+	}
 	maps := func(p *Process) bool {
 		return slices.ContainsFunc(p.mappings, func(x mapping) bool { return x.memory == any(in) })
 	}
-	if wasMapped && in.links > 0 && slices.ContainsFunc(m.processes, maps) {
+	if u.mapped && in.links > 0 && slices.ContainsFunc(m.processes, maps) {
 		m.mapped(in)
 	}
 }
@@ -219,7 +141,7 @@ func (m *Machine) commit(in *inode) {
 func (m *Machine) commitFile(in *inode) {
 	if in.volume {
 		m.commit(in)
-		m.commitChanges(len(m.journal.changes))
+		m.commitThrough(m.journal.latest())
 	}
 }
 
@@ -228,60 +150,5 @@ func (m *Machine) commitAll() {
 	for _, in := range slices.Clone(m.journal.files) {
 		m.commit(in)
 	}
-	m.commitChanges(len(m.journal.changes))
-}
-
-// losePower undoes the latest changes of directories, and a part of the unsynced data.
-func (m *Machine) losePower() (n int) {
-	m.commitOldChanges()
-	changes := m.journal.changes
-	var touched []*inode
-	for _, c := range slices.Backward(changes[m.s.rand.IntN(len(changes)+1):]) {
-		for _, e := range slices.Backward(c.undo) {
-			touched = append(touched, e.dir.put(e.name, e.to), e.to)
-		}
-		n++
-	}
-	m.commitChanges(len(changes))
-	for _, in := range touched {
-		m.settle(in)
-	}
-	for _, in := range slices.Clone(m.journal.files) {
-		n += when(m.tear(in), 1)
-		m.forget(in)
-		m.space.measureFile(in)
-		m.settle(in)
-	}
-	return n + m.loseDropped()
-}
-
-// tear gives a file its durable content, or a mix of old and new pages with a part of what was appended.
-func (m *Machine) tear(in *inode) (changed bool) {
-	u, random, size := in.unsynced, m.s.rand, in.size()
-	if u.early {
-		return false
-	}
-	all, end := random.IntN(2) == 0, u.size
-	if !all {
-		end = u.smallest + random.Int64N(size-u.smallest+1)
-	}
-	if u.mapped {
-		for _, at := range in.data.filled(0, u.size) {
-			if u.pages[at] == nil {
-				u.pages[at] = zeroPage
-			}
-		}
-	}
-	for _, at := range slices.Sorted(maps.Keys(u.pages)) {
-		old := u.pages[at][:min(pageSize, u.size-at)]
-		if !all { // bytes that a truncation has removed do not return
-			old = old[:min(max(u.smallest-at, 0), int64(len(old)))]
-		}
-		if (all || random.IntN(2) == 0) && !slices.Equal(old, in.data.page(at)[:len(old)]) {
-			in.data.write(old, at)
-			changed = true
-		}
-	}
-	in.data.truncate(end)
-	return changed || end != size
+	m.commitThrough(m.journal.latest())
 }

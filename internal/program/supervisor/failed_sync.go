@@ -20,16 +20,20 @@ func (m *Machine) dropUnsynced(in *inode) {
 	if in.dropped == nil {
 		in.dropped = map[int64][]byte{}
 	}
-	for _, at := range in.data.filled(0, never) {
-		switch old := u.pages[at]; {
-		case at >= u.smallest:
-			in.dropped[at] = zeroPage
-		case old != nil:
-			in.dropped[at] = make([]byte, pageSize)
-			copy(in.dropped[at], old[:min(u.smallest-at, pageSize)]) // bytes that a truncation has removed do not return
+	s := survivors{u.changes, map[int]int64{}}
+	for i, c := range u.changes {
+		if c.Truncate || i < u.assumed {
+			s.Keep(i, c.Pos, c.End)
 		}
 	}
-	m.forget(in)
+	for pos, old := range s.undo(in.size()) {
+		at := pos &^ (pageSize - 1)
+		if in.dropped[at] == nil {
+			in.dropped[at] = in.data.page(at)
+		}
+		copy(in.dropped[at][pos-at:], old)
+	}
+	m.commit(in)
 }
 
 // takeDurablePage returns what the disk has of a clean page that is about to change.
@@ -42,8 +46,8 @@ func (in *inode) takeDurablePage(at int64) []byte {
 	return page
 }
 
-// loseDropped gives all files the pages that the disk has. It returns the number of files that had others.
-func (m *Machine) loseDropped() (files int) {
+// loseDropped gives all files the pages that the disk has. It returns the files that had others.
+func (m *Machine) loseDropped() (losses []FileLoss) {
 	for _, in := range m.space.files {
 		if len(in.dropped) == 0 {
 			continue
@@ -54,7 +58,7 @@ func (m *Machine) loseDropped() (files int) {
 		}
 		in.data.truncate(size)
 		in.dropped = nil
-		files++
+		losses = append(losses, FileLoss{in.path(), lostWrites})
 	}
-	return files
+	return losses
 }

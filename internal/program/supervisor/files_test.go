@@ -90,7 +90,7 @@ func TestDeletedFilesAreFreed(t *testing.T) {
 	if n := memoryFiles.Load() - before; n > mostHeldFiles+2 {
 		t.Errorf("%d descriptors are open", n)
 	}
-	l.m.Sync()
+	l.m.commitAll()
 	if n := memoryFiles.Load() - before; n != 2 {
 		t.Errorf("%d descriptors are open after a sync, want 2", n)
 	}
@@ -107,7 +107,7 @@ func TestClosedFilesNeedNoDescriptor(t *testing.T) {
 	if got, want := l.run("fill", "many"), "17 1048578 8\n"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
-	l.m.Sync()
+	l.m.commitAll()
 	l.m.PowerFail()
 	if files, n := l.m.ReadDir(l.dir+"/data"), memoryFiles.Load()-before; len(files) != 40 || string(files["39"][1<<20:]) != "39" || n > 5 {
 		t.Errorf("%d files with %d descriptors", len(files), n)
@@ -159,7 +159,7 @@ func newVolume(t *testing.T, seed uint64) (*lab, func(name string, size int) fou
 		f.inode.data.write(slices.Repeat([]byte("o"), size), 0)
 		l.m.addEntry(f, f.inode)
 		l.m.settle(f.inode)
-		l.m.Sync()
+		l.m.commitAll()
 		return f
 	}
 }
@@ -182,9 +182,8 @@ func TestMuchOverwrittenDataIsWrittenBackEarly(t *testing.T) {
 	l, create := newVolume(t, 1)
 	in := create("f", 3*pageSize).inode
 	l.m.journal.oldBytes = mostOldBytes - pageSize
-	l.m.preserveSize(in, 0)
-	in.data.truncate(0)
-	if len(in.unsynced.pages) != 0 || l.m.PowerFail() != 0 || in.size() != 0 || l.m.journal.oldBytes != mostOldBytes-pageSize {
+	l.m.resize(in, 0)
+	if len(in.unsynced.changes) != 0 || l.m.PowerFail() != nil || in.size() != 0 || l.m.journal.oldBytes != mostOldBytes-pageSize {
 		t.Errorf("the file has %d bytes, and the journal %d", in.size(), l.m.journal.oldBytes)
 	}
 }

@@ -28,6 +28,7 @@ type diskFile struct {
 func (d *diskFile) close() {
 	if d.writes {
 		d.notify(unix.IN_CLOSE_WRITE)
+		d.m.closedAfterWriting(d.inode)
 	} else if !d.f.pathOnly() {
 		d.notify(unix.IN_CLOSE_NOWRITE)
 	}

@@ -327,6 +327,9 @@ func (m *Machine) removeEntry(f found) {
 
 func (m *Machine) moveEntry(from, to found, exchanges bool) {
 	m.change(edit{from.dir, from.name, when(exchanges, to.inode)}, edit{to.dir, to.name, from.inode})
+	if to.inode != nil && !exchanges {
+		m.flushReplacement(from.inode)
+	}
 	m.moved(from, to, when(!exchanges, to.inode))
 	if exchanges {
 		m.moved(to, from, nil)

@@ -2,6 +2,8 @@
 
 package supervisor
 
+import "slices"
+
 // Kill ends all processes at this instant. Only the files in volumes and on disks stay. It returns the paths of the other
 // files that programs had written.
 func (m *Machine) Kill() (lost []string) {
@@ -24,12 +26,14 @@ func (m *Machine) Install(root *Root, files map[string][]byte, volumes []string)
 	_ = m.s.guard(m.mount) // Start reports a failure
 }
 
-// PowerFail is Kill, and also loses a part of what was not synced. It returns the number of files and directory entries that
-// have changed by that.
-func (m *Machine) PowerFail() (changes int) {
+// PowerFail is Kill, and also loses a part of what was not synced. It returns the files that have changed by that.
+func (m *Machine) PowerFail() (losses []FileLoss) {
 	m.Kill()
-	_ = m.s.guard(func() { changes = m.losePower() })
-	return changes
+	_ = m.s.guard(func() { losses = m.losePower() })
+	for i := range losses {
+		losses[i].Path = m.paths().Real(losses[i].Path)
+	}
+	return losses
 }
 
 // close ends all processes, and releases the files of the machine.
@@ -53,7 +57,18 @@ func (m *Machine) close() {
 	}
 }
 
-// Sync makes all files and directories of the machine's volumes durable, at this instant.
-func (m *Machine) Sync() {
-	_ = m.s.guard(m.commitAll) // Step reports a failure
+// AssumeSynced lets faults treat all that the volumes have at this instant as durable. With false it takes all such calls back.
+func (m *Machine) AssumeSynced(on bool) {
+	_ = m.s.guard(func() { // Step reports a failure
+		m.journal.assumed = 0
+		if on {
+			m.log(change{at: m.s.now}) // so that its number is not 0
+			m.journal.assumed = m.journal.latest()
+		}
+		for _, in := range slices.Clone(m.journal.files) {
+			if u := in.unsynced; u != nil {
+				u.assumed = when(on, m.seal(in))
+			}
+		}
+	})
 }

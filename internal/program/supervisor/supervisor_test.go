@@ -179,7 +179,7 @@ func TestAPowerFailureLosesOnlyWhatWasNotSynced(t *testing.T) {
 		return l.run("list", "data")
 	}
 	all, withoutEntry := "", 0
-	for seed := range uint64(12) {
+	for seed := range uint64(30) {
 		got := after(seed, "0s")
 		if all += got; !strings.Contains(got, "created") {
 			withoutEntry++
@@ -188,7 +188,7 @@ func TestAPowerFailureLosesOnlyWhatWasNotSynced(t *testing.T) {
 			t.Errorf("seed %d has lost what was synced:\n%s", seed, got)
 		}
 	}
-	for _, want := range []string{`synced ---------- "old"`, `synced ---------- "old+`, `overwritten ---------- "old"`, `overwritten ---------- "new"`,
+	for _, want := range []string{`synced ---------- "old"`, `synced ---------- "old+more"`, `overwritten ---------- "old"`, `overwritten ---------- "new"`,
 		`mapped ---------- "old"`, `mapped ---------- "new"`, "created"} {
 		if !strings.Contains(all, want) || withoutEntry == 0 {
 			t.Errorf("no seed has %s, or none lacks the new file:\n%s", want, all)

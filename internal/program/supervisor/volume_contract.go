@@ -39,3 +39,9 @@ type FileWrite struct {
 	At   time.Duration
 	Path string
 }
+
+// FileLoss is what a power failure did to a file or a directory of a volume.
+type FileLoss struct {
+	Path   string
+	Effect string // such as "is gone"
+}

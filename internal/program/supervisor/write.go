@@ -206,8 +206,7 @@ func (t *thread) withoutFlags() int64 {
 // resize changes the size of a file that has a content of the machine.
 func (t *thread) resize(in *inode, size int64) unix.Errno {
 	t.reserve(in, 0)
-	t.p.m.preserveSize(in, size)
-	no := in.data.truncate(size)
+	no := t.p.m.resize(in, size)
 	if no != 0 {
 		return no
 	}

@@ -45,7 +45,7 @@
 // unless it looks like a server: it has port, ready or healthcheck, another service awaits it with service_started, or
 // it is the only reader of the workload. Without a health check, service_healthy waits for port and ready. A
 // dependency's volumes are synced when it first becomes ready and healthy, so that a power failure can't undo its
-// initialization. An instance that a fault ended restarts under any policy.
+// initialization, unless it is the store under test. An instance that a fault ended restarts under any policy.
 //
 // A job that the previous release lacks needs previous: {command: "true"}. A service with a strategy but no previous
 // release is rolled out to the same release. TRIAL_IMAGES and run.json call the old image app.previous.

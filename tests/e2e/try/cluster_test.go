@@ -129,6 +129,15 @@ func TestAPowerFailureOfAllInstancesLosesAnUnsyncedWrite(t *testing.T) {
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: not-linearizable, events: [{kind: fault, fault: '~^power'}]}")
 }
 
+// depends_on must not hide the bug by syncing the store's volume.
+func TestAFailedRestartIsReportedWithTheFileAndTheError(t *testing.T) {
+	t.Parallel()
+	const explained = `broken: {kind: stopped, code: restart-fails, events: [{text: '~data/snapshot\.0'}, {text: '~cannot load the database'}]}`
+	single := strings.NewReplacer("  store:", "  store-1:", "[store]", "[store-1]", "replicas: 3", "replicas: 1").Replace(withClient)
+	code, output := tryStore(t, single, "unsynced-snapshot", "--faults=1s power store-1 for 1s")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, explained)
+}
+
 func TestEachChecksEveryInstanceSeparately(t *testing.T) {
 	t.Parallel()
 	const isolation = "--faults=1s cut store-3 | store-1, store-2 for 5s"

@@ -24,9 +24,12 @@ func (c *Checker) unansweredGap(o *operation) []verdict.Shortfall {
 
 func (c *Checker) readinessGaps() (gaps []verdict.Shortfall) {
 	for _, m := range c.w.Machines {
-		if m.Starting() && !slices.Contains(c.w.Retired, m.Name()) {
-			gaps = append(gaps, verdict.Shortfall{Code: "instance-not-ready", Subject: "recovery of " + m.Service.Name,
-				Text: "an instance of " + m.Service.Name + " never became ready again after the faults, so only the others were checked"})
+		if why := c.w.RestartEvents(m); (why != nil || m.Starting()) && !slices.Contains(c.w.Retired, m.Name()) {
+			text := "an instance of " + m.Service.Name + " never became ready again after the faults, so only the others were checked"
+			for _, e := range why {
+				text += ". " + e.Text
+			}
+			gaps = append(gaps, verdict.Shortfall{Code: "instance-not-ready", Subject: "recovery of " + m.Service.Name, Text: text})
 		}
 	}
 	return gaps

@@ -81,6 +81,7 @@ const (
 	DependencyFailed promise.Code = "dependency-failed" // it is unhealthy, or has exited for good
 	NotRestarted     promise.Code = "not-restarted"     // a job has failed, or a restart policy allows no further start
 	ExitsAtStart     promise.Code = "exits-at-each-start"
+	RestartFails     promise.Code = "restart-fails" // after a fault
 	CommandTimeout   promise.Code = "load-command-timeout"
 	CommandSilent    promise.Code = "load-command-sent-nothing"
 	CommandFailed    promise.Code = "load-command-fails"

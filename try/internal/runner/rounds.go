@@ -65,6 +65,7 @@ func (r *run) warmUp() *rounds.Replicas {
 	r.w.KeepRunning()
 	r.w.SetMap(r.drawMap())
 	r.w.Accept(r.noteUncalled())
+	r.putStoresUnderTest()
 	replicas := r.w.WatchReplicas()
 	r.branchPoint()
 	r.results.MarkWarm()

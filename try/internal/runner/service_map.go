@@ -71,6 +71,20 @@ func (r *run) formsCluster(v *spec.Service) bool {
 	return r.calls(v.Machines(), v.Machines()) || len(r.membersWith(v)) > 1
 }
 
+// putStoresUnderTest marks the machines that depends_on must not protect from a power failure: in a test without Kafka, those of a cluster,
+// and those that a client of linearizable calls.
+func (r *run) putStoresUnderTest() {
+	if !r.w.Outcome().Seen.WithoutKafka {
+		return
+	}
+	clients := xslices.Filter(r.w.Spec.MachineNames(), r.history.IsClient)
+	for _, m := range r.w.Machines {
+		if r.w.IsCluster(m.Service.Name) || r.calls(clients, m.Service.Names) {
+			m.PutUnderTest()
+		}
+	}
+}
+
 // membersWith returns the members of v's cluster when each node is a separate service, such as etcd1, etcd2 and etcd3 in a Compose file.
 func (r *run) membersWith(v *spec.Service) []*spec.Service {
 	if r.usesKafka() {

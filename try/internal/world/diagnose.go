@@ -51,7 +51,7 @@ func (w *World) wrote(machine string) []promise.Printed {
 		return nil
 	}
 	return xslices.Map(m.VolumeWrites(), func(x supervisor.FileWrite) promise.Printed {
-		return promise.Printed{At: x.At, Text: strings.TrimPrefix(x.Path, m.Release().Dir+"/")}
+		return promise.Printed{At: x.At, Text: m.Relative(x.Path)}
 	})
 }
 

@@ -74,7 +74,8 @@ func (w *World) InjectedCrashes() (all []InjectedCrash) {
 		isAimed := in.Request.Kind == faults.SyncRequest || in.Request.Kind == faults.Renamed
 		for _, hit := range in.Hits {
 			for _, m := range xslices.Filter(w.Machines, func(m *program.Machine) bool { return hit.Ends(m.Name()) }) {
-				all = append(all, InjectedCrash{m.Name(), hit.Time(), !isAimed && slices.Contains(m.Discarded, hit.Time())})
+				discarded := slices.ContainsFunc(m.PowerLosses, func(l program.PowerLoss) bool { return l.At == hit.Time() })
+				all = append(all, InjectedCrash{m.Name(), hit.Time(), !isAimed && discarded})
 			}
 		}
 	}

@@ -122,5 +122,6 @@ func (w *World) fail(f ruling.Failure) {
 	if !f.Traced() {
 		f.InCode = w.blameStop(&f)
 	}
+	w.explainRestarts(&f)
 	w.outcome.Failure = &f
 }

@@ -1,6 +1,7 @@
 package world
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -23,8 +24,17 @@ const RecoveryLimit = 5 * time.Minute
 // IsCluster reports whether the instances of a service connect to one another. It is false until the first records are checked.
 func (w *World) IsCluster(name string) bool {
 	v := w.Services[name]
-	return v != nil && w.outcome.Seen != nil &&
-		slices.ContainsFunc(w.outcome.Seen.Services, func(s service.Service) bool { return s.Cluster && slices.Contains(s.Machines, v.Names[0]) })
+	return v != nil && w.clusterOf(v) != nil
+}
+
+// clusterOf returns the machines of the cluster that a service belongs to, or nil.
+func (w *World) clusterOf(v *program.Service) []string {
+	for _, s := range cmp.Or(w.outcome.Seen, &service.Map{}).Services {
+		if s.Cluster && slices.Contains(s.Machines, v.Names[0]) {
+			return s.Machines
+		}
+	}
+	return nil
 }
 
 // AddServices adds the machines of all services.

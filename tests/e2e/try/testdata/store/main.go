@@ -31,6 +31,9 @@ func main() {
 	saved, err := os.ReadFile("data/state")
 	restarted := err == nil
 	_ = json.Unmarshal(saved, &data)
+	if len(os.Args) == 1 && bug == "unsynced-snapshot" {
+		loadSnapshot(restarted)
+	}
 	switch name, _ := os.Hostname(); {
 	case bug == "gossips":
 		gossip()
@@ -53,6 +56,16 @@ func main() {
 	default:
 		go follow()
 		log.Fatal(http.ListenAndServe(":8080", http.HandlerFunc(forward)))
+	}
+}
+
+// loadSnapshot writes the first snapshot without a sync, as ZooKeeper does.
+func loadSnapshot(restarted bool) {
+	const size = 1 << 20
+	if !restarted {
+		_ = os.WriteFile("data/snapshot.0", []byte(strings.Repeat("x", size)), 0o600)
+	} else if snapshot, _ := os.ReadFile("data/snapshot.0"); len(snapshot) != size {
+		log.Fatal("cannot load the database")
 	}
 }
 
