@@ -87,6 +87,34 @@ func DistinctBy[T any, K comparable](s []T, key func(T) K) []T {
 	})
 }
 
+// GroupBy returns the elements with each key, in order.
+func GroupBy[T any, K comparable](s []T, key func(T) K) map[K][]T {
+	groups := map[K][]T{}
+	for _, v := range s {
+		k := key(v)
+		groups[k] = append(groups[k], v)
+	}
+	return groups
+}
+
+// CountBy returns the number of elements with each key.
+func CountBy[T any, K comparable](s []T, key func(T) K) map[K]int {
+	counts := map[K]int{}
+	for _, v := range s {
+		counts[key(v)]++
+	}
+	return counts
+}
+
+// Keys returns the set of the elements' keys.
+func Keys[T any, K comparable](s []T, key func(T) K) map[K]bool {
+	set := map[K]bool{}
+	for _, v := range s {
+		set[key(v)] = true
+	}
+	return set
+}
+
 // Union returns the elements of some lists, sorted and each once.
 func Union[T cmp.Ordered](lists ...[]T) []T {
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(lists...))))

@@ -31,3 +31,10 @@ func TestNothingIsAddedTwice(t *testing.T) {
 		t.Errorf("got %v", s)
 	}
 }
+
+func TestElementsAreIndexedByTheirKeys(t *testing.T) {
+	s := []int{3, 2, 1}
+	if groups, counts, keys := GroupBy(s, odd), CountBy(s, odd), Keys(s[:1], odd); !slices.Equal(groups[true], []int{3, 1}) || counts[true] != 2 || !keys[true] || keys[false] {
+		t.Error(groups, counts, keys)
+	}
+}

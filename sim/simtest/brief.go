@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"trial/internal/report/overview"
+	"trial/internal/service/causes"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 )
@@ -32,12 +33,12 @@ func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
 		f.TellNeeded(planned)
 	}
 	head := place + f.Title() + promise.Labelled("expected", f.Expected) + promise.Labelled("actual", f.Actual) +
-		promise.Labelled("cause", f.Why()) + promise.Labelled("fix", f.Should()) + code
+		promise.Labelled("cause", f.Reason) + promise.Labelled("fix", f.Advice.Text) + code
 	text, told := head+f.Story.Details(), new(overview.StoryOf(f))
 	lines := slices.Concat([]string{head}, f.Brief(), c.stalledGoroutines(f))
 	c.mu.Lock()
 	key = keyWith(f.Weakness, key)
-	c.noteBrief(text, brief{strings.Join(lines, "\n  "), f.Faults(), f.BlamesWeakAcks(), told, f.Codes(), f.Weakness})
+	c.noteBrief(text, brief{strings.Join(lines, "\n  "), f.Faults(), f.Code == causes.Acks1, told, f.Codes(), f.Weakness})
 	if c.placeOf(key) == 0 {
 		c.seen.Told, c.seen.FirstLoss = told, f.FirstLoss()
 	}
@@ -55,11 +56,11 @@ func (c *Cluster) noteBrief(text string, b brief) {
 
 // stalledGoroutines returns where a stalled service of Live waits in the user's code. Other failures get no lines.
 func (c *Cluster) stalledGoroutines(f *promise.Failure) []string {
-	owes, waits := f.Waits()
-	if c.live == nil || f.Weakness != nil || !waits && (f.Kind != promise.Stopped || f.Replica == "") {
+	why := f.Explanation()
+	if c.live == nil || f.Weakness != nil || !why.Waits && (f.Kind != promise.Stopped || f.Replica == "") {
 		return nil
 	}
-	machine := cmp.Or(owes, f.Replica)
+	machine := cmp.Or(why.Owes, f.Replica)
 	stacks := c.live.stacksBelow(c.mainGoroutine(machine))
 	if len(stacks) == 0 || !c.stage.Up(machine) {
 		return nil

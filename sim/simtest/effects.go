@@ -255,7 +255,7 @@ func (e *Effects) await(of promise.Records, p promise.Kind, within, deadline tim
 	missing, ids, earliest := map[string]bool{}, map[string]string{}, map[string]time.Duration{}
 	for _, r := range of {
 		id := r.ID()
-		missing[id], ids[promise.Place(r)], earliest[id] = true, id, r.EarliestEffect()
+		missing[id], ids[r.Place()], earliest[id] = true, id, r.EarliestEffect()
 	}
 	seen, progress, short, open := 0, e.c.Now(), e.shortCounter(of, p), len(missing)
 	for {

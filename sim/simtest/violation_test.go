@@ -90,14 +90,14 @@ func (v violation) check(t *testing.T, o outcome, f *promise.Failure) {
 		f = &promise.Failure{Kind: promise.Symptom(o.Told.Kind), Code: o.Told.CauseCode}
 	}
 	text := o.fails[0].text
-	if isZeroOr(v.kind, f.Kind) && isZeroOr(v.record, promise.Place(f.Record)) && isZeroOr(v.affected, f.Affected) &&
+	if isZeroOr(v.kind, f.Kind) && isZeroOr(v.record, f.Record.Place()) && isZeroOr(v.affected, f.Affected) &&
 		(v.cause == "" || matchesGlob(string(v.cause), string(f.Code))) && v.hasEvents(f.Events) && regexp.MustCompile(v.text).MatchString(text) &&
-		strings.Contains(o.printed(0).text, f.Why()) {
+		strings.Contains(o.printed(0).text, f.Reason) {
 		return
 	}
 	events := xslices.Map(f.Events, func(e promise.Event) string { return strings.Join(valuesOf(e), " ") })
 	t.Errorf("want %+v\ngot kind %q, record %s, %d affected, cause %q, and the events\n%s\nin %s",
-		v, f.Kind, promise.Place(f.Record), f.Affected, f.Code, strings.Join(events, "\n"), text)
+		v, f.Kind, f.Record.Place(), f.Affected, f.Code, strings.Join(events, "\n"), text)
 }
 
 // liveViolation is liveOutcome, and also returns the first violation that concerns a record, or nil.

@@ -86,10 +86,10 @@ func (g *GroupConsumer) withheld(c *Cluster) *promise.Weakness {
 	for _, m := range g.g.Members() {
 		machines = append(machines, m.Name())
 		for _, r := range deliveredRecords(m.Records()) {
-			got[promise.Place(promise.Record(r))] = true
+			got[promise.Record.Place(promise.Record(r))] = true
 		}
 	}
-	return c.saw.Withholding(xslices.Filter(c.acked(g.topics...), func(r promise.Record) bool { return !got[promise.Place(r)] }), machines)
+	return c.saw.Withholding(xslices.Filter(c.acked(g.topics...), func(r promise.Record) bool { return !got[r.Place()] }), machines)
 }
 
 // noteWeaknesses keeps the weaknesses that have taken effect in the run. A failed assertion has no range, so the log only mentions them.

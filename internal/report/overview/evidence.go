@@ -104,8 +104,8 @@ func stepsOfEvents(list []promise.Event) []Step {
 
 // StoryOf returns the story of a broken promise.
 func StoryOf(f *promise.Failure) Story {
-	return Story{Promise: f.Promise, Headline: f.Title(), Cause: f.Why(), Expected: f.Expected, Actual: f.Actual,
-		Intro: f.Intro, Steps: stepsOfEvents(f.Events), Should: f.Should(), Facts: f.Remarks(),
+	return Story{Promise: f.Promise, Headline: f.Title(), Cause: f.Reason, Expected: f.Expected, Actual: f.Actual,
+		Intro: f.Intro, Steps: stepsOfEvents(f.Events), Should: f.Advice.Text, Facts: f.Remarks(),
 		Kind: string(f.Kind), Subject: f.Subject, CauseCode: f.Code}
 }
 

@@ -164,7 +164,7 @@ func (t *timeline) twice(r ledger.Record, x *ledger.Redelivery, second ledger.Ef
 		}
 		t.hit(got.Machine, got.At, again.At)
 	default:
-		all := xslices.Filter(t.Events, func(e *ledger.ClientEvent) bool { return e.At <= again.At && ledger.Delivers(got.Record)(e) })
+		all := t.Where(func(e *ledger.ClientEvent) bool { return e.At <= again.At && ledger.Delivers(got.Record)(e) })
 		if len(all) > 2 && got.Record.Place() == r.Place() {
 			t.earlier(all)
 			proof["fetch"] = t.fetched(got.ClientEvent)

@@ -19,13 +19,6 @@ func isMessage(line string) bool { return line != "" && line[0] != ' ' && line[0
 // The weights of what makes a line of output worth telling.
 const namesRecord, namesTrouble, isUnusual, isFatal = 2, 2, 1, 1
 
-func weigh(is bool, weight int) int {
-	if is {
-		return weight
-	}
-	return 0
-}
-
 // alike stands for the lines of output that differ only in their numbers.
 type alike struct {
 	ledger.Printed     // the first one, or the first with the id of the record
@@ -65,8 +58,8 @@ func telling(lines []ledger.Printed, from, to time.Duration, id string) (found [
 		}
 		a := kinds[kind]
 		if a == nil {
-			a = &alike{Printed: l, index: i, weight: weigh(trouble.MatchString(l.Text), namesTrouble) + weigh(!before[kind], isUnusual)}
-			a.weight += weigh(fatal.MatchString(l.Text), isFatal)
+			a = &alike{Printed: l, index: i, weight: either(trouble.MatchString(l.Text), namesTrouble, 0) + either(before[kind], 0, isUnusual)}
+			a.weight += either(fatal.MatchString(l.Text), isFatal, 0)
 			kinds[kind], found = a, append(found, a)
 		}
 		a.times++

@@ -177,7 +177,7 @@ func (t *timeline) overtaken(x *ledger.Reordering, done [2]*Entry) Claim {
 // partition, only its own faults matter.
 func (t *timeline) owners(from, to time.Duration, late string) {
 	var before string
-	for _, e := range t.Events {
+	for _, e := range t.ClientEvents {
 		if e.Kind != history.Assigned || e.At > to || e.Machine == before {
 			continue
 		}

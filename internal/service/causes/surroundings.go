@@ -42,7 +42,7 @@ func (t *timeline) surroundings(r ledger.Record, w ledger.Work) *Entry {
 	} else if r.IsRequest() && t.Printed != nil {
 		t.printedByAny(r.ID())
 	}
-	machines := xslices.Union(xslices.Map(t.Events, func(e *ledger.ClientEvent) string { return e.Machine }), []string{w.Machine})
+	machines := xslices.Union(xslices.Map(t.ClientEvents, func(e *ledger.ClientEvent) string { return e.Machine }), []string{w.Machine})
 	if e := RepeatedError(t.Tap, machines, r.At); e != nil {
 		t.add(e.Event)
 	}
@@ -152,10 +152,10 @@ func (t *timeline) clocks() {
 
 // expiries adds what the brokers deleted of the group, the transactional ids and the partition because of its age.
 func (t *timeline) expiries() {
-	if len(t.Events) == 0 {
+	if len(t.ClientEvents) == 0 {
 		return
 	}
-	in := t.Events[0].In
+	in := t.ClientEvents[0].In
 	if x := t.OffsetExpiry(in, 0); x != nil {
 		t.add(x.Event())
 	}

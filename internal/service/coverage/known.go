@@ -38,12 +38,11 @@ func Explain(f *promise.Failure, p *known.Problem) {
 
 // NameBug adds a known bug of a library to the reason of a failure, if the frames of its replica match one. The verdict stays.
 func NameBug(f *promise.Failure, tap *wiretap.Tap, now time.Duration, replicas []known.Replica) {
-	owes, waits := f.Waits()
 	why := f.Explanation()
-	blamed := known.Replica{Name: cmp.Or(owes, f.Replica)}
+	blamed := known.Replica{Name: cmp.Or(why.Owes, f.Replica)}
 	running := xslices.Find(replicas, func(r *known.Replica) bool { return r.Name == blamed.Name })
 	s := known.Standstill{Tap: tap, Now: now, Replicas: []known.Replica{*cmp.Or(running, &blamed)}}
-	symptom := known.Symptom{Stops: waits || f.Kind == promise.Stopped || f.Kind == promise.Crashing, Unfenced: why.Bug == causes.Unfenced, Dropped: why.OnlySend}
+	symptom := known.Symptom{Stops: why.Waits || f.Kind == promise.Stopped || f.Kind == promise.Crashing, Unfenced: why.Bug == causes.Unfenced, Dropped: why.OnlySend}
 	if t := f.Trail(); t.Setting == identity.NoIdempotence {
 		symptom.RetriedBy = t.SetOn
 	}

@@ -119,10 +119,7 @@ func trailOf(l *ledger.Ledger, r ledger.Record, id string, work ledger.Work) Tra
 }
 
 func healthy(l *ledger.Ledger, broken string, first map[string]ledger.Effect) (list []Healthy) {
-	counts, deliveries := map[string]int{}, l.DeliveriesByPosition()
-	for _, x := range l.Effects {
-		counts[x.ID]++
-	}
+	counts, deliveries := xslices.CountBy(l.Effects, ledger.IDOf), l.DeliveriesByPosition()
 	for _, r := range l.Inputs {
 		id, own := r.ID(), counts[broken]
 		if id == broken || counts[id] == 0 || own > 1 && counts[id] >= own {
@@ -147,9 +144,7 @@ func (t *Trail) addRelease(x *ledger.Loss) {
 		return
 	}
 	others := 0
-	for _, e := range x.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool {
-		return k == history.CommitInvoked || k == history.Delivered
-	}) {
+	for _, e := range x.EventsOf(history.CommitInvoked, history.Delivered) {
 		switch {
 		case e.Machine != r.Machine || e.At > r.At:
 		case e.Kind == history.CommitInvoked && e.At < r.At:

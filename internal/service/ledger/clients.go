@@ -7,6 +7,7 @@ import (
 
 	"trial/checks/history"
 	"trial/internal/wiretap"
+	"trial/internal/xslices"
 )
 
 // ClientEvent is an event in the history of the user's clients, with names in place of numbers; see wiretap.Tap.
@@ -23,8 +24,67 @@ type ClientEvent struct {
 	Deliveries int16 // of a record in a share group
 }
 
-// ClientEvents returns the events of consumers that f selects. A commit is one event, with its result.
-func (h *History) ClientEvents(f func(history.Kind, wiretap.Partition) bool) (list []*ClientEvent) {
+// ClientEvents are in the order of time. A commit is one event, with its result.
+type ClientEvents []*ClientEvent
+
+// Last returns the last matching event up to a time, or nil.
+func (all ClientEvents) Last(until time.Duration, is Match) *ClientEvent {
+	for _, e := range slices.Backward(all) {
+		if e.At <= until && is(e) {
+			return e
+		}
+	}
+	return nil
+}
+
+// Next returns the first matching event from a time on, or nil.
+func (all ClientEvents) Next(from time.Duration, is Match) *ClientEvent {
+	for _, e := range all {
+		if e.At >= from && is(e) {
+			return e
+		}
+	}
+	return nil
+}
+
+// Where returns the matching events.
+func (all ClientEvents) Where(is Match) ClientEvents { return xslices.Filter(all, is) }
+
+// ByPartition returns the events of each partition.
+func (all ClientEvents) ByPartition() map[wiretap.Partition]ClientEvents {
+	each := map[wiretap.Partition]ClientEvents{}
+	for _, e := range all {
+		each[e.In] = append(each[e.In], e)
+	}
+	return each
+}
+
+// FirstCommits returns a function that finds the first confirmed commit past a record, or nil.
+func (all ClientEvents) FirstCommits() func(Record) *ClientEvent {
+	rising := map[wiretap.Partition]ClientEvents{}
+	for _, e := range all.Where(Confirmed) {
+		if own := rising[e.In]; len(own) == 0 || e.Offset > own[len(own)-1].Offset {
+			rising[e.In] = append(own, e)
+		}
+	}
+	return func(r Record) *ClientEvent {
+		own := rising[r.In()]
+		return own[own.CountBelow(r.Offset+1):].Next(0, Confirmed)
+	}
+}
+
+// CountBelow returns how many events precede an offset. Their offsets must rise.
+func (all ClientEvents) CountBelow(offset int64) int {
+	n, _ := slices.BinarySearchFunc(all, offset, func(e *ClientEvent, offset int64) int { return cmp.Compare(e.Offset, offset) })
+	return n
+}
+
+// EventsOf returns the events of consumers with some kinds.
+func (h *History) EventsOf(kinds ...history.Kind) ClientEvents {
+	return h.selectEvents(func(k history.Kind, _ wiretap.Partition) bool { return slices.Contains(kinds, k) })
+}
+
+func (h *History) selectEvents(f func(history.Kind, wiretap.Partition) bool) (list ClientEvents) {
 	commits := map[int64]*ClientEvent{}
 	index := 0
 	for e := range h.Tap.History.All() {
@@ -49,12 +109,14 @@ func (h *History) ClientEvents(f func(history.Kind, wiretap.Partition) bool) (li
 	return list
 }
 
-// Sent returns all records that guests have tried to send, with each attempt.
-func (h *History) Sent() (all Records) {
-	for _, b := range h.Tap.SentBatches() {
-		all = append(all, OfBatch(b)...)
+// Sent returns all records that guests have tried to send, with each attempt. The caller must not change them: a check asks many times,
+// so they are decoded again only after a send or a response.
+func (h *History) Sent() Records {
+	batches := h.Tap.SentBatches()
+	if replies := xslices.Map(batches, func(b *wiretap.Batch) [2]time.Duration { return [2]time.Duration{b.Answered, b.Acked} }); !slices.Equal(replies, h.replies) {
+		h.sent, h.replies = slices.Clip(slices.Concat(xslices.Map(batches, OfBatch)...)), replies
 	}
-	return all
+	return h.sent
 }
 
 // Position is the place of a record in a topic.
@@ -65,12 +127,7 @@ type Position struct {
 
 // DeliveriesByPosition returns those of each record, in order.
 func (h *History) DeliveriesByPosition() map[Position][]*ClientEvent {
-	all := map[Position][]*ClientEvent{}
-	for _, e := range h.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Delivered }) {
-		p := Position{In: e.In, Offset: e.Offset}
-		all[p] = append(all[p], e)
-	}
-	return all
+	return xslices.GroupBy(h.EventsOf(history.Delivered), func(e *ClientEvent) Position { return Position{e.In, e.Offset} })
 }
 
 // PositionOf returns that of a record.

@@ -18,7 +18,7 @@ type Delivery struct {
 	Record Record // with the offset at which it was received
 }
 
-// Copies returns the records of all topics with the same id as r, in the order of Send. With mentions, they include the
+// Copies returns the records of all topics with the same id as r, in the order of their sends. With mentions, they include the
 // records of other topics that contain the id. Retries of an idempotent producer are one record.
 func (l *Ledger) Copies(r Record, mentions bool) (out Records) {
 	id := r.ID()
@@ -68,10 +68,7 @@ func (l *Ledger) DeliveriesOf(rs Records) (all []*Delivery) {
 		byLog[k][r.sent.Sum] = append(byLog[k][r.sent.Sum], r)
 	}
 	for _, log := range logs {
-		for _, e := range l.PartitionOf(log).Events {
-			if e.Kind != history.Delivered {
-				continue
-			}
+		for _, e := range l.PartitionOf(log).Where(Is(history.Delivered)) {
 			if r, ok := sentAs(byLog[log.In()][e.Label], e); ok {
 				all = append(all, &Delivery{e, r})
 			}

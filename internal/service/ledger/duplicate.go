@@ -144,7 +144,7 @@ func (x *Duplicate) traceRedelivery() {
 func (p *Partition) commitsTooLow(commit *ClientEvent) bool {
 	const fewest = 3
 	exact, ends := 0, map[wiretap.Partition]int64{}
-	for _, e := range p.ClientEvents(func(_ history.Kind, in wiretap.Partition) bool { return in.Topic == commit.In.Topic }) {
+	for _, e := range p.selectEvents(func(_ history.Kind, in wiretap.Partition) bool { return in.Topic == commit.In.Topic }) {
 		switch end := ends[e.In]; {
 		case e.Kind == history.Delivered && ServiceOf(e.Machine) == ServiceOf(commit.Machine):
 			ends[e.In] = max(end, e.Offset+1)

@@ -6,6 +6,7 @@ import (
 
 	"trial/checks/history"
 	"trial/internal/wiretap"
+	"trial/internal/xslices"
 )
 
 // Effect is something that a service did to the outside world.
@@ -30,19 +31,22 @@ type Effect struct {
 // InTopic reports whether the effect is a record in a topic.
 func (x Effect) InTopic() bool { return x.Record != nil }
 
+// IDOf returns the id of an effect, to group effects by it.
+func IDOf(x Effect) string { return x.ID }
+
+func (x Effect) by() string { return x.Machine }
+
 // Attribute gives effects that are records the machine and the time of the request that has written them. An attempt whose
 // producer got no offset is taken for one record without another attempt.
 func Attribute(effects []Effect, sent Records) []Effect {
+	if !slices.ContainsFunc(effects, Effect.InTopic) {
+		return slices.Clip(effects)
+	}
 	type content struct {
 		in  wiretap.Partition
 		sum history.Label
 	}
-	attempts := map[content]Records{}
-	for _, r := range sent {
-		if k := (content{r.In(), r.sent.Sum}); r.sent.Outcome != history.Fail {
-			attempts[k] = append(attempts[k], r)
-		}
-	}
+	attempts := xslices.GroupBy(xslices.Filter(sent, func(r Record) bool { return r.sent.Outcome != history.Fail }), func(r Record) content { return content{r.In(), r.sent.Sum} })
 	effects = slices.Clone(effects)
 	for n, x := range effects {
 		if x.Record == nil {

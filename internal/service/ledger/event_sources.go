@@ -69,7 +69,7 @@ func (p *Partition) Consumption(got *ClientEvent) Event {
 	if len(polls) == 0 {
 		return e
 	}
-	all := Partition{Events: p.ClientEvents(func(k history.Kind, in wiretap.Partition) bool { return k == history.Delivered && in == got.In })}
+	all := p.selectEvents(func(k history.Kind, in wiretap.Partition) bool { return k == history.Delivered && in == got.In })
 	again := all.Next(got.At+1, func(x *ClientEvent) bool { return x.Machine == got.Machine && x.Offset == got.Offset })
 	poll := xslices.Find(polls, func(x *offsetRange) bool { return x.at >= got.At && x.has(got.In, got.Offset) })
 	if e.Polled = poll != nil && (again == nil || poll.at < again.At); e.Polled {

@@ -92,10 +92,9 @@ func (s *Faults) Add(at clock.Instant, own int, text string, nodes []string) {
 }
 
 // Planned returns the faults without their ends, and without those that follow from others.
-func (s Faults) Planned() Faults { return xslices.Filter(s, Fault.IsPlanned) }
-
-// IsPlanned is false for the end of a fault, and for one that follows from another.
-func (e Fault) IsPlanned() bool { return e.Own >= 0 && !e.Implied }
+func (s Faults) Planned() Faults {
+	return xslices.Filter(s, func(e Fault) bool { return e.Own >= 0 && !e.Implied })
+}
 
 // injectionPoint matches the part of a fault that says when it strikes, as in "kill n1 before send of app-1".
 var injectionPoint = regexp.MustCompile(` (before|after|until) .*`)

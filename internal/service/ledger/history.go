@@ -38,6 +38,8 @@ type History struct {
 	shareMoves []ShareMove
 	polls      map[string][]offsetRange // by machine
 	appends    []offsetRange
+	sent       Records            // see Sent
+	replies    [][2]time.Duration // when each of their batches had been answered and acknowledged
 }
 
 // Rerun says what became of a lost record in a run without its kill. If a process commits past a record and is killed a moment later,

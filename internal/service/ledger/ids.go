@@ -39,7 +39,10 @@ func WholeWord(text string) *regexp.Regexp {
 	return regexp.MustCompile(`(^|[^\w-])` + regexp.QuoteMeta(strings.ToValidUTF8(text, "\uFFFD")) + `($|[^\w-])`)
 }
 
-var replicaNumber = regexp.MustCompile(`-\d+$`)
-
 // ServiceOf returns the name of the service of a replica.
-func ServiceOf(machine string) string { return replicaNumber.ReplaceAllString(machine, "") }
+func ServiceOf(machine string) string {
+	if service, number, _ := strings.CutLast(machine, "-"); number != "" && strings.Trim(number, "0123456789") == "" {
+		return service
+	}
+	return machine
+}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"trial/checks"
+	"trial/checks/history"
 	"trial/faults"
 	"trial/faults/catalog"
 	"trial/internal/wiretap"
@@ -117,8 +118,8 @@ func (l *Ledger) FirstEnd(machine string, from time.Duration) time.Duration {
 }
 
 // CrashesOf returns those of a machine between two times.
-func (l *Ledger) CrashesOf(machine string, from, to time.Duration) []Crash {
-	return xslices.Filter(l.Crashes, func(c Crash) bool { return c.Machine == machine && from <= c.At && c.At <= to })
+func (s *Sources) CrashesOf(machine string, from, to time.Duration) []Crash {
+	return xslices.Filter(s.Crashes, func(c Crash) bool { return c.Machine == machine && from <= c.At && c.At <= to })
 }
 
 // isStop reports whether a graceful shutdown began at a time.
@@ -162,7 +163,7 @@ func (l *Ledger) LastProgress(machine string) time.Duration {
 	if r := l.LastSend(machine); r != nil {
 		last = max(last, r.sent.At)
 	}
-	for _, e := range l.commits() {
+	for _, e := range l.EventsOf(history.CommitInvoked) {
 		if e.Done > 0 && e.Machine == machine && e.Offset != offsets[e.In] {
 			last, offsets[e.In] = max(last, e.At), e.Offset
 		}

@@ -76,7 +76,7 @@ func (l *Ledger) TraceLoss(input Record) *Loss {
 	if x.Unsent == nil {
 		x.Removed = x.removal(x.Record)
 	}
-	switch x.Deliveries = xslices.Filter(x.Events, Delivers(x.Record)); {
+	switch x.Deliveries = x.Where(Delivers(x.Record)); {
 	case x.Removed != nil:
 		x.Deliveries = nil
 	case x.IsShared():
@@ -104,7 +104,7 @@ func (x *Loss) forgetDiscarded() {
 	})
 	if back != nil && x.Last(back.At, Passes(r)) == nil {
 		x.Discarded, x.Reread = got, back
-		x.Events = slices.DeleteFunc(x.Events, func(e *ClientEvent) bool { return e.Kind == history.Delivered && e.At <= back.At })
+		x.ClientEvents = slices.DeleteFunc(x.ClientEvents, func(e *ClientEvent) bool { return e.Kind == history.Delivered && e.At <= back.At })
 	}
 }
 

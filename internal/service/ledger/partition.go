@@ -17,8 +17,8 @@ import (
 // Partition has what the consumers of one service did with a partition.
 type Partition struct {
 	*Ledger
-	Events []*ClientEvent
-	Group  string // "" if they have none
+	ClientEvents
+	Group string // "" if they have none
 	// Mixed has the groups for which one member reads the partition, if there are several. A fetch names no group, so its deliveries
 	// may belong to either.
 	Mixed []string
@@ -72,21 +72,17 @@ func (e *ClientEvent) Effective() time.Duration {
 	return e.At
 }
 
-func (h *History) commits() []*ClientEvent {
-	return h.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.CommitInvoked })
-}
-
 // PartitionOf returns the partition of a record. If machines with effects read it, other readers are left out, except for the members
 // of their group.
 func (l *Ledger) PartitionOf(r Record) *Partition {
-	p := &Partition{Ledger: l, Events: l.ClientEvents(func(_ history.Kind, in wiretap.Partition) bool { return in == r.In() })}
-	working, readers, votes := l.working(), map[string]bool{}, map[string]int{}
-	for _, e := range p.Events {
+	p := &Partition{Ledger: l, ClientEvents: l.selectEvents(func(_ history.Kind, in wiretap.Partition) bool { return in == r.In() })}
+	working, readers, votes := xslices.Keys(l.Effects, Effect.by), map[string]bool{}, map[string]int{}
+	for _, e := range p.ClientEvents {
 		if working[e.Machine] {
 			readers[e.Machine] = true
 		}
 	}
-	for _, e := range p.Events {
+	for _, e := range p.ClientEvents {
 		if inGroup(e) && (len(readers) == 0 || readers[e.Machine]) {
 			if votes[e.Group]++; votes[e.Group] > votes[p.Group] {
 				p.Group = e.Group
@@ -97,7 +93,7 @@ func (l *Ledger) PartitionOf(r Record) *Partition {
 		return p
 	}
 	members, groups := map[string]bool{}, map[string][]string{}
-	for _, e := range p.Events {
+	for _, e := range p.ClientEvents {
 		members[e.Machine] = members[e.Machine] || e.Group != "" && e.Group == p.Group
 		if inGroup(e) {
 			own := xslices.AppendNew(groups[e.Machine], e.Group)
@@ -106,42 +102,13 @@ func (l *Ledger) PartitionOf(r Record) *Partition {
 			}
 		}
 	}
-	p.Events = slices.DeleteFunc(p.Events, func(e *ClientEvent) bool {
+	p.ClientEvents = slices.DeleteFunc(p.ClientEvents, func(e *ClientEvent) bool {
 		if members[e.Machine] {
 			return e.Group != "" && e.Group != p.Group
 		}
 		return !readers[e.Machine]
 	})
 	return p
-}
-
-// working returns the machines that have effects.
-func (l *Ledger) working() map[string]bool {
-	machines := map[string]bool{}
-	for _, x := range l.Effects {
-		machines[x.Machine] = true
-	}
-	return machines
-}
-
-// Last returns the last matching event up to a time, or nil.
-func (p *Partition) Last(until time.Duration, is Match) *ClientEvent {
-	for _, e := range slices.Backward(p.Events) {
-		if e.At <= until && is(e) {
-			return e
-		}
-	}
-	return nil
-}
-
-// Next returns the first matching event from a time on, or nil.
-func (p *Partition) Next(from time.Duration, is Match) *ClientEvent {
-	for _, e := range p.Events {
-		if e.At >= from && is(e) {
-			return e
-		}
-	}
-	return nil
 }
 
 // Owner returns the last assignment up to a time, or nil.
@@ -217,30 +184,13 @@ func (p *Partition) couldCommit(machine string, from, to time.Duration) bool {
 }
 
 // GroupCommits returns the commits of the group, for all partitions.
-func (p *Partition) GroupCommits() []*ClientEvent {
-	return xslices.Filter(p.commits(), func(e *ClientEvent) bool { return e.Group == p.Group })
+func (p *Partition) GroupCommits() ClientEvents {
+	return p.EventsOf(history.CommitInvoked).Where(func(e *ClientEvent) bool { return e.Group == p.Group })
 }
 
-// CommitsOf returns a function that finds the first confirmed commit of the group past a record of any partition, or nil.
+// CommitsOf is ClientEvents.FirstCommits for the commits of the group that have taken effect.
 func (p *Partition) CommitsOf() func(Record) *ClientEvent {
-	rising := map[wiretap.Partition][]*ClientEvent{} // the commits that passed a record for the first time
-	for _, e := range p.GroupCommits() {
-		next := Record{Offset: -1}
-		if all := rising[e.In]; len(all) > 0 {
-			next.Offset = all[len(all)-1].Offset
-		}
-		if Confirmed(e) && Passes(next)(e) {
-			rising[e.In] = append(rising[e.In], e)
-		}
-	}
-	return func(r Record) *ClientEvent {
-		all := rising[r.In()]
-		i, _ := slices.BinarySearchFunc(all, r.Offset+1, func(e *ClientEvent, offset int64) int { return cmp.Compare(e.Offset, offset) })
-		if i == len(all) {
-			return nil
-		}
-		return all[i]
-	}
+	return p.GroupCommits().Where(Passes(Record{Offset: -1})).FirstCommits()
 }
 
 // ProcessEnd returns when the process that a machine ran at a time was killed, exited, or was told to shut down. The last can be earlier.

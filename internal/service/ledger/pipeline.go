@@ -30,11 +30,9 @@ type Hop struct {
 
 // Follow follows an input to the topic from which the effects come, and from there to topics for retries.
 func (l *Ledger) Follow(r Record) (path Path) {
-	copies, source, working := l.Copies(r, true), l.source(r.Topic), l.working()
+	copies, source, working := l.Copies(r, true), l.source(r.Topic), xslices.Keys(l.Effects, Effect.by)
 	read, retried := map[string]bool{}, map[string]bool{} // topics with a consumer, and with one on a machine with effects
-	for _, e := range l.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool {
-		return k == history.Positioned || k == history.Assigned
-	}) {
+	for _, e := range l.EventsOf(history.Positioned, history.Assigned) {
 		if topic := e.In.Topic; !service.IsChangelog(topic) && (e.Kind == history.Positioned || e.Shared) {
 			read[topic], retried[topic] = true, retried[topic] || working[e.Machine]
 		}

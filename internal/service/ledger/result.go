@@ -176,10 +176,7 @@ func rarestWords(inputs Records) func(Record) string {
 
 // single returns the deliveries of the records that a service has received only once.
 func single(all []*Delivery) []*Delivery {
-	counts := map[[2]string]int{}
-	for _, d := range all {
-		counts[d.reader()]++
-	}
+	counts := xslices.CountBy(all, (*Delivery).reader)
 	return xslices.Filter(all, func(d *Delivery) bool { return counts[d.reader()] == 1 })
 }
 
@@ -222,7 +219,7 @@ func (x *Result) HasExcess(r Record) bool {
 	})
 }
 
-// firstSilent looks for writers of the topics in Lacking that stopped Send long before the load ended. It returns the last
+// firstSilent looks for writers of the topics in Lacking that stopped sending long before the load ended. It returns the last
 // record of the service that stopped first.
 func (x *Result) firstSilent() (last Record, found bool) {
 	latest := map[string]Record{} // by service

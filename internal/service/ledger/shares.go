@@ -80,7 +80,7 @@ func (h *History) ShareLife() *ShareLife {
 func (l *ShareLife) Deliveries(group string, r Record) (all []ShareDelivery) {
 	own := xslices.Filter(l.events, func(e history.ShareEvent) bool {
 		return (e.Kind == history.ShareAcquired || e.Kind == history.ShareAcked) && e.Group == group && e.First <= r.Offset && r.Offset <= e.Last &&
-			l.h.Tap.PartitionOf(&e) == wiretap.Partition{Topic: r.Topic, Number: r.Partition}
+			l.h.Tap.PartitionOf(&e) == r.In()
 	})
 	moves := xslices.Filter(l.h.shareMoves, func(m ShareMove) bool {
 		return m.Group == group && partitionOf(m.Partition) == r.In() && m.First <= r.Offset && r.Offset <= m.Last

@@ -1,7 +1,6 @@
 package promise
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -52,7 +51,7 @@ type groupCommits struct {
 type partitionReader struct {
 	worker
 	// uncommitted are its deliveries since its latest assignment, after its latest commit.
-	uncommitted []*ledger.ClientEvent
+	uncommitted ledger.ClientEvents
 }
 
 // advance is a confirmed commit that covered new records.
@@ -65,9 +64,7 @@ type advance struct {
 
 // groups reads the commits of each group.
 func (a Audit) groups() []*groupCommits {
-	events := xslices.Filter(a.Witness.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool {
-		return k == history.Delivered || k == history.CommitInvoked || movesPartition(k)
-	}), func(e *ledger.ClientEvent) bool { return !e.Shared })
+	events := a.Witness.EventsOf(history.Delivered, history.CommitInvoked, history.Assigned, history.Revoked, history.Lost).Where(func(e *ledger.ClientEvent) bool { return !e.Shared })
 	var names []string
 	members := map[[2]string]bool{}
 	for _, e := range events {
@@ -76,14 +73,10 @@ func (a Audit) groups() []*groupCommits {
 		}
 	}
 	return xslices.Map(names, func(name string) *groupCommits {
-		return readCommits(name, xslices.Filter(events, func(e *ledger.ClientEvent) bool {
+		return readCommits(name, events.Where(func(e *ledger.ClientEvent) bool {
 			return e.Group == name || e.Kind == history.Delivered && members[[2]string{name, e.Machine}] // a fetch names no group
 		}))
 	})
-}
-
-func movesPartition(k history.Kind) bool {
-	return k == history.Assigned || k == history.Revoked || k == history.Lost
 }
 
 func readCommits(group string, events []*ledger.ClientEvent) *groupCommits {
@@ -96,7 +89,7 @@ func readCommits(group string, events []*ledger.ClientEvent) *groupCommits {
 			g.readers = append(g.readers, readers[k])
 		}
 		r := readers[k]
-		below := countBelow(r.uncommitted, e.Offset)
+		below := r.uncommitted.CountBelow(e.Offset)
 		switch e.Kind {
 		case history.Delivered:
 			r.uncommitted, input[e.Machine] = append(r.uncommitted[:below], e), e.At
@@ -115,12 +108,6 @@ func readCommits(group string, events []*ledger.ClientEvent) *groupCommits {
 		}
 	}
 	return g
-}
-
-// countBelow returns how many of some deliveries, in the order of their offsets, precede an offset.
-func countBelow(deliveries []*ledger.ClientEvent, offset int64) int {
-	n, _ := slices.BinarySearchFunc(deliveries, offset, func(e *ledger.ClientEvent, offset int64) int { return cmp.Compare(e.Offset, offset) })
-	return n
 }
 
 // A commit within onRebalance of a rebalance may come from a rebalance listener, so it doesn't show the usual commit interval.

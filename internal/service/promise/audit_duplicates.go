@@ -36,7 +36,7 @@ type surplusFinder struct {
 	*windowFinder
 	Disturbances
 	w      *Witness
-	events map[wiretap.Partition][]*ledger.ClientEvent // commits, lookups, assignments and positions
+	events map[wiretap.Partition]ledger.ClientEvents // commits, lookups, assignments and positions
 	found  []*surplus
 	// latest has the previous delivery to each machine from each partition. avoidable are those that a handover repeated needlessly.
 	latest    map[worker]*hold
@@ -51,25 +51,27 @@ type surplus struct {
 	title func(records string) string // its headline
 }
 
-// Duplicates returns the avoidable duplicates of a check that allows duplicates, and is not broken. statements are those of a database
-// that the tap does not see.
-func (a Audit) Duplicates(b *Check, statements []*wiretap.Statement) (list []Suspicion) {
+// Duplicates returns the avoidable duplicates of a check that allows duplicates, and is not broken.
+func (a Audit) Duplicates(b *Check) (list []Suspicion) {
+	if b.Kind != AtLeastOnce && b.Kind != Within && !b.MayRepeat {
+		return nil
+	}
 	all, w := *b, a.Witness
 	all.Effects = b.allEffects
 	repeated := all.repeatedIDs()
-	if len(repeated) == 0 || b.Kind != AtLeastOnce && b.Kind != Within && !b.MayRepeat {
+	if len(repeated) == 0 {
 		return nil
 	}
 	f := &surplusFinder{windowFinder: newWindowFinder(&all, Exposure{}), Disturbances: a.Disturbances(), w: w, latest: map[worker]*hold{}, avoidable: map[*hold]bool{}}
 	sent := b.Sent()
-	f.readCopies(sent)
-	f.readStatements(slices.Concat(w.Tap.Stores.Statements, statements))
-	f.readEffects(sent)
-	f.readEvents()
+	f.readWrites(w.Tap, sent)
+	f.events = w.EventsOf(history.CommitInvoked, history.GroupOffset, history.Positioned, history.Assigned, history.Revoked).ByPartition()
 	holds := map[*carrier][]*hold{}
 	for _, h := range xslices.Filter(readHolds(w.Tap, f.carriers), func(h *hold) bool { return slices.Contains(a.Machines, h.machine) }) {
-		for _, id := range xslices.Filter(h.ids, func(id string) bool { return repeated[id] && !w.UsesShareGroups() }) {
-			f.examineHold(id, h, holds[h.carrier])
+		for _, id := range h.ids {
+			if repeated[id] && !w.UsesShareGroups() {
+				f.examineHold(id, h, holds[h.carrier])
+			}
 		}
 		holds[h.carrier], f.latest[worker{h.machine, h.In()}] = append(holds[h.carrier], h), h
 	}
@@ -99,15 +101,6 @@ func (b *Check) repeatedIDs() map[string]bool {
 	return repeated
 }
 
-func (f *surplusFinder) readEvents() {
-	f.events = map[wiretap.Partition][]*ledger.ClientEvent{}
-	for _, e := range f.w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool {
-		return k == history.CommitInvoked || k == history.GroupOffset || k == history.Positioned || movesPartition(k)
-	}) {
-		f.events[e.In] = append(f.events[e.In], e)
-	}
-}
-
 // note adds a record to the surplus with a cause. The first record describes it.
 func (f *surplusFinder) note(id string, x surplus) {
 	x.ids = map[string]bool{}
@@ -116,9 +109,10 @@ func (f *surplusFinder) note(id string, x surplus) {
 
 // work returns the writes that a delivery has led to.
 func (f *surplusFinder) work(id string, h *hold) []timedWrite {
-	return xslices.Filter(slices.Concat(f.effects[id], f.copies[id]), func(x timedWrite) bool {
+	isOwn := func(x timedWrite) bool {
 		return x.machine == h.machine && x.left >= h.got && (h.again == 0 || x.left < h.again)
-	})
+	}
+	return append(xslices.Filter(f.effects[id], isOwn), xslices.Filter(f.copies[id], isOwn)...)
 }
 
 // isQuiet reports whether there was neither a fault nor a rebalance between two times.
@@ -141,19 +135,14 @@ func (f *surplusFinder) examineHold(id string, h *hold, earlier []*hold) {
 		if first.freed != nil && first.freed.confirmed <= h.got {
 			f.belowCommit(id, first, h, done[0])
 		}
-		f.uncommitted(id, first, h)
+		f.uncommitted(id, first, h, done, len(did))
 		return
 	}
 }
 
-// last returns the last event of a kind for the partition of a delivery, up to that delivery. It returns nil without one.
-func (f *surplusFinder) last(h *hold, is func(*ledger.ClientEvent) bool) *ledger.ClientEvent {
-	for _, e := range slices.Backward(f.events[h.In()]) {
-		if e.At <= h.got && is(e) {
-			return e
-		}
-	}
-	return nil
+// last returns the last matching event in the partition of a delivery, up to that delivery. It returns nil without one.
+func (f *surplusFinder) last(h *hold, is ledger.Match) *ledger.ClientEvent {
+	return f.events[h.In()].Last(h.got, is)
 }
 
 // settles is how long after a commit a service may still be saving the same offset in a store of its own.
@@ -162,7 +151,7 @@ const settles = 100 * time.Millisecond
 func (f *surplusFinder) belowCommit(id string, first, again *hold, done timedWrite) {
 	confirmed := first.freed.confirmed
 	commit := f.last(again, func(e *ledger.ClientEvent) bool { return e.Kind == history.CommitInvoked && e.Err == 0 })
-	resumed := f.last(again, func(e *ledger.ClientEvent) bool { return e.Kind == history.Positioned && e.Machine == again.machine })
+	resumed := f.last(again, ledger.By(again.machine, history.Positioned))
 	wasToldTo := f.last(again, func(e *ledger.ClientEvent) bool {
 		return e.At >= confirmed && e.Offset <= again.Offset && (e.Kind == history.GroupOffset || e.Kind == history.CommitInvoked)
 	}) != nil
@@ -188,11 +177,6 @@ func (f *surplusFinder) belowCommit(id string, first, again *hold, done timedWri
 	}})
 }
 
-// hasCrashed reports whether the process that got a delivery crashed before a time.
-func (f *surplusFinder) hasCrashed(h *hold, until time.Duration) bool {
-	return slices.ContainsFunc(f.Crashes, func(c Crash) bool { return c.Machine == h.machine && h.got <= c.At && c.At <= until })
-}
-
 // An evicted member may finish the few records that it has begun, until a heartbeat tells it of the eviction.
 const leastAfterEviction, evictionNoticed = 10, 10 * time.Second
 
@@ -200,11 +184,11 @@ func (f *surplusFinder) afterEviction(id string, h *hold, did timedWrite) {
 	if did.left < h.got+evictionNoticed {
 		return
 	}
-	owner := f.last(h, func(e *ledger.ClientEvent) bool { return e.Kind == history.Assigned && e.Machine == h.machine })
+	owner := f.last(h, ledger.By(h.machine, history.Assigned))
 	evicted := xslices.Find(f.w.Brokers, func(e *ledger.BrokerEvent) bool {
 		return owner != nil && e.Kind == ledger.Removed && e.Group == owner.Group && e.Member == owner.Why && h.got < e.At && e.At+evictionNoticed < did.left
 	})
-	if evicted == nil || f.Hinder(h.machine, h.got, did.left) || f.Stopped(h.machine, h.got, did.left) > 0 || f.hasCrashed(h, did.left) {
+	if evicted == nil || f.Hinder(h.machine, h.got, did.left) || f.Stopped(h.machine, h.got, did.left) > 0 || len(f.CrashesOf(h.machine, h.got, did.left)) > 0 {
 		return
 	}
 	why := cmp.Or(map[string]string{"late": "removed %s, because it did not join the rebalance in time", "expired": "removed %s, because its session timed out"}[evicted.Why],
@@ -225,7 +209,7 @@ func (f *surplusFinder) withoutFault(repeated map[string]bool, sent Records) {
 		return
 	}
 	outputs, subject := countable(f.Records, f.Effects), strings.TrimSuffix(string(withoutFault)+" in "+f.Name, " in ")
-	for _, r := range xslices.Filter(f.Records, func(r Record) bool { return repeated[r.ID()] && !repeatsElement(r) }) {
+	for _, r := range xslices.Filter(f.Records, func(r Record) bool { return len(outputs[r.ID()]) > 1 && repeated[r.ID()] && !repeatsElement(r) }) {
 		for _, same := range groupBy(outputs[r.ID()], verbatim) {
 			last := same[len(same)-1]
 			if len(same) < 2 || !f.isQuiet(r.At, last.At, true) || f.Any(r.At-f.w.Tap.Timeout()-ledger.LongestAttempt, r.At, true) {

@@ -169,7 +169,7 @@ func TestAHandoverRepeatsRecordsAvoidablyOnlyIfTheyCouldBeCommitted(t *testing.T
 		if b.Broken() {
 			t.Fatalf("%s: a record is lost", name)
 		}
-		got := xslices.Map(s.audit(d).Duplicates(b, nil), func(x Suspicion) Code { return Code(x.Subject) })
+		got := xslices.Map(s.audit(d).Duplicates(b), func(x Suspicion) Code { return Code(x.Subject) })
 		if !slices.Equal(got, xslices.Filter([]Code{c.want}, func(x Code) bool { return x != "" })) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}

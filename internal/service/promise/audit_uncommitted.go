@@ -8,18 +8,18 @@ import (
 
 	"trial/checks/history"
 	"trial/internal/service/ledger"
-	"trial/internal/xslices"
 )
 
 // uncommitted examines a record that was processed again because its offset wasn't committed. That is avoidable if the first
-// machine missed a chance to commit: a graceful shutdown, a rebalance, or the slowest commit interval that Trial supports.
-func (f *surplusFinder) uncommitted(id string, first, again *hold) {
-	work, service := f.work(id, first), ServiceOf(first.machine)
+// machine missed a chance to commit: a graceful shutdown, a rebalance, or the slowest commit interval that Trial supports. work has
+// the writes after the first delivery, and redone counts those after the second.
+func (f *surplusFinder) uncommitted(id string, first, again *hold, work []timedWrite, redone int) {
+	service := ServiceOf(first.machine)
 	done := slices.MaxFunc(work, func(a, b timedWrite) int { return cmp.Compare(a.done, b.done) }).done
 	resumed := f.last(again, func(e *ledger.ClientEvent) bool {
 		return e.Kind == history.Positioned && e.Machine == again.machine && e.Offset <= again.Offset
 	})
-	if resumed == nil || len(work) < len(f.work(id, again)) { // with fewer writes, it hadn't finished the record
+	if resumed == nil || len(work) < redone { // with fewer writes, it hadn't finished the record
 		return
 	}
 	// A process may read the partition in two groups. The one that counts has told it where to resume.
@@ -33,15 +33,16 @@ func (f *surplusFinder) uncommitted(id string, first, again *hold) {
 	if commit != nil {
 		return
 	}
-	x := surplus{Suspicion: Suspicion{Service: service, At: again.got, Committer: first.machine}}
-	processed := fmt.Sprintf("%s  %s processed %s", When(done), first.machine, first.Place())
-	repeated := fmt.Sprintf("%s  %s resumed at offset %d, and processed the record again", When(resumed.At), resumed.Machine, resumed.Offset)
 	// A commit stops at the first unfinished record, so only the finished ones before that count.
 	previous := f.latest[worker{again.machine, again.In()}]
 	isNext := f.avoidable[previous] || (previous == nil || previous.got <= resumed.At) && (told != nil || f.resumesAtStart(again, resumed))
-	switch at, how := f.handover(first, again, done); {
-	case !isNext:
+	if !isNext {
 		return
+	}
+	x := surplus{Suspicion: Suspicion{Service: service, At: again.got, Committer: first.machine}}
+	processed := fmt.Sprintf("%s  %s processed %s", When(done), first.machine, first.Place())
+	repeated := fmt.Sprintf("%s  %s resumed at offset %d, and processed the record again", When(resumed.At), resumed.Machine, resumed.Offset)
+	switch at, how := f.handover(first, again, done); {
 	case again.got >= done+LongestPace && f.isQuiet(first.got, done+LongestPace, false):
 		x.Subject, x.Details = string(NeverCommitted), []string{processed, repeated, "Commit each offset after its record is processed."}
 		x.title = func(records string) string {
@@ -67,19 +68,17 @@ func (f *surplusFinder) uncommitted(id string, first, again *hold) {
 
 // isOffByOne reports whether the offset of a record itself was first committed between the end of its work and its redelivery.
 func (f *surplusFinder) isOffByOne(h *hold, done, again time.Duration) bool {
-	c := xslices.Find(f.events[h.In()], func(e **ledger.ClientEvent) bool {
-		return (*e).Kind == history.CommitInvoked && (*e).Offset == h.Offset
-	})
-	return c != nil && (*c).Machine == h.machine && done <= (*c).At && (*c).At <= again
+	c := f.events[h.In()].Next(0, func(e *ledger.ClientEvent) bool { return e.Kind == history.CommitInvoked && e.Offset == h.Offset })
+	return c != nil && c.Machine == h.machine && done <= c.At && c.At <= again
 }
 
 // resumesAtStart reports whether a service went back to where it first began. One that resumes neither there nor at its group's offset
 // keeps its offsets elsewhere, where Trial can't see when it saves them.
 func (f *surplusFinder) resumesAtStart(again *hold, resumed *ledger.ClientEvent) bool {
-	began := xslices.Find(f.events[again.In()], func(e **ledger.ClientEvent) bool {
-		return (*e).Kind == history.Positioned && ServiceOf((*e).Machine) == ServiceOf(again.machine)
+	began := f.events[again.In()].Next(0, func(e *ledger.ClientEvent) bool {
+		return e.Kind == history.Positioned && ServiceOf(e.Machine) == ServiceOf(again.machine)
 	})
-	return resumed.Offset <= (*began).Offset
+	return resumed.Offset <= began.Offset
 }
 
 // A record whose last write is older than finishing is finished, even if the service has steps that Trial doesn't see.
@@ -88,15 +87,12 @@ const finishing = time.Second
 // handover returns when and how a machine gave up the partition of a finished record, although it could have committed. The time is
 // 0 if it didn't.
 func (f *surplusFinder) handover(first, again *hold, done time.Duration) (at time.Duration, how string) {
-	if f.Hinder(first.machine, first.got-ledger.Lingering, again.got) || f.hasCrashed(first, again.got) {
+	if f.Hinder(first.machine, first.got-ledger.Lingering, again.got) || len(f.CrashesOf(first.machine, first.got, again.got)) > 0 {
 		return 0, ""
 	}
-	var revoked *ledger.ClientEvent
-	if e := xslices.Find(f.events[first.In()], func(e **ledger.ClientEvent) bool {
-		return (*e).Kind == history.Revoked && (*e).Machine == first.machine && first.got <= (*e).At && (*e).At <= again.got
-	}); e != nil {
-		revoked = *e
-	}
+	revoked := f.events[first.In()].Next(first.got, func(e *ledger.ClientEvent) bool {
+		return e.Kind == history.Revoked && e.Machine == first.machine && e.At <= again.got
+	})
 	isEvicted := func(b ledger.BrokerEvent) bool {
 		return b.Kind == ledger.Removed && b.Member == revoked.Why && b.At <= revoked.At+finishing
 	}

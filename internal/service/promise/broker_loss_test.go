@@ -97,8 +97,8 @@ func TestOnlyABlackoutSuggestsFlushing(t *testing.T) {
 		s := newScene(t, "a")
 		s.elect("n2", 0)
 		s.losses = []checks.Loss{{Name: "in-0", At: clock.Instant(s.w.Brokers[len(s.w.Brokers)-1].At), Committed: 1, Copies: []checks.Copy{{By: checks.PowerFail}, {By: other}}}}
-		if f := s.broken(AtLeastOnce); strings.Contains(f.Should(), "flush.messages=1") != want {
-			t.Errorf("with %v: %q in %s", other, f.Should(), f.Text())
+		if f := s.broken(AtLeastOnce); strings.Contains(f.Advice.Text, "flush.messages=1") != want {
+			t.Errorf("with %v: %q in %s", other, f.Advice.Text, f.Text())
 		}
 	}
 }

@@ -26,10 +26,7 @@ func (b *Check) spread() (all []Effect) {
 	if !slices.ContainsFunc(b.Effects, func(x Effect) bool { return len(x.ID) > 0 && x.ID[0] == '[' }) {
 		return b.Effects
 	}
-	known := map[string]bool{}
-	for _, r := range b.Records {
-		known[r.ID()] = true
-	}
+	known := xslices.Keys(b.Records, Record.ID)
 	for _, x := range b.Effects {
 		ids, isArray := Elements(x.ID)
 		if !isArray || known[x.ID] {

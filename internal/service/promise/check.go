@@ -72,7 +72,6 @@ type Check struct {
 
 // Broken looks for a record whose effects are wrong. If it finds one, Explain returns the failure.
 func (b *Check) Broken() bool {
-	byID := map[string][]Effect{}
 	if b.allEffects != nil {
 		b.Effects = b.allEffects
 	}
@@ -85,13 +84,8 @@ func (b *Check) Broken() bool {
 	if b.MayRepeat {
 		b.Effects = withoutRepeats(b.Effects)
 	}
-	for _, x := range b.Effects {
-		byID[x.ID] = append(byID[x.ID], x)
-	}
-	matched := false
-	for _, r := range b.Records {
-		matched = matched || len(byID[r.ID()]) > 0 || b.isPartial(r.ID())
-	}
+	byID := xslices.GroupBy(b.Effects, ledger.IDOf)
+	matched := slices.ContainsFunc(b.Records, func(r Record) bool { return len(byID[r.ID()]) > 0 || b.isPartial(r.ID()) })
 	switch {
 	case !matched && len(b.Effects) > 0:
 		b.symptom, b.headline = Unmatched, b.Title+": no effect has the id of a record. "+b.HowToMatch
@@ -115,10 +109,7 @@ func (b *Check) duplicated(byID map[string][]Effect) bool {
 
 // foreign looks for effects without a record.
 func (b *Check) foreign() bool {
-	known := map[string]bool{}
-	for _, r := range b.Records {
-		known[r.ID()] = true
-	}
+	known := xslices.Keys(b.Records, Record.ID)
 	i := slices.IndexFunc(b.Effects, func(x Effect) bool { return !known[x.ID] })
 	if i < 0 || b.Others {
 		return false

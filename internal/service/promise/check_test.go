@@ -163,3 +163,17 @@ func TestAnOmittedRecordHasTheIDOfItsTopic(t *testing.T) {
 		}
 	}
 }
+
+func TestSentRecordsAreDecodedAgainOnlyAfterAChange(t *testing.T) {
+	s := newScene(t, "a")
+	s.epoch = 1
+	s.produce("app-1", "out", "a")
+	open := s.w.Sent()
+	if again := s.w.Sent(); &again[0] != &open[0] {
+		t.Error("the same batches were decoded twice")
+	}
+	s.endTxn("app-1", -1)
+	if committed := s.w.Sent(); open[1].At != 0 || committed[1].At == 0 {
+		t.Errorf("acknowledged at %v before the commit, and at %v after it", open[1].At, committed[1].At)
+	}
+}

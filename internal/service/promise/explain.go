@@ -57,7 +57,7 @@ func (b *Check) explain(l *ledger.Ledger) *Failure {
 	}
 	if b.repeatsLookAlike() {
 		if f.AddFact(causes.FactOutputsCounted, lookAlike); f.Code == causes.TwicePerDelivery { // that is what Trial can't tell
-			f.WithdrawCause()
+			f.Refine((*causes.Explanation).Withdraw)
 		}
 	}
 	if n := l.Tap.Undecoded(); n > 0 {
@@ -156,12 +156,6 @@ func (f *Failure) Refine(change func(*causes.Explanation)) {
 	f.Code, f.Loss, f.Advice.Text = f.why.Cause.Code, f.why.Loss, text.Sentence(f.why.Fix)
 	f.Revise(&f.why)
 }
-
-// WithdrawCause removes the cause and the advice from the report.
-func (f *Failure) WithdrawCause() { f.Refine((*causes.Explanation).Withdraw) }
-
-// KeepOnlyStoreLoss is [causes.Explanation.KeepOnlyStoreLoss].
-func (f *Failure) KeepOnlyStoreLoss() { f.Refine((*causes.Explanation).KeepOnlyStoreLoss) }
 
 // TellSilence adds what the traffic shows of an instance that has left its group.
 func (f *Failure) TellSilence(tap *wiretap.Tap, now time.Duration) {

@@ -79,9 +79,6 @@ func (f *Failure) Title() string {
 // AddCaveat adds to Caveats. Copies of the failure keep theirs.
 func (f *Failure) AddCaveat(text string) { f.Caveats = append(slices.Clip(f.Caveats), text) }
 
-// Should returns the advice as reports print it, or "".
-func (f *Failure) Should() string { return f.Advice.Text }
-
 // Key is equal for failures that break one promise in the same way. Shrinking looks for the same key. Recorded runs and corpora
 // contain keys, so their spelling must not change.
 func (f *Failure) Key() string {
@@ -133,11 +130,8 @@ func Lines(message string) (headline string, further []string) {
 	return lines[0], xslices.Map(lines[1:], func(line string) string { return strings.TrimPrefix(line, "  ") })
 }
 
-// Why returns the cause of a failure. It is "" unless the events of the run establish one.
-func (f *Failure) Why() string { return f.Reason }
-
 // Details returns the cause and the story. Each line begins with a line feed.
-func (f *Failure) Details() string { return Labelled("cause", f.Why()) + f.Story.Details() }
+func (f *Failure) Details() string { return Labelled("cause", f.Reason) + f.Story.Details() }
 
 // Labelled returns a line below a headline, which begins with a line feed. It is "" without a text.
 func Labelled(label, text string) string {
@@ -189,12 +183,6 @@ func (f *Failure) Work() (machine string, from, to time.Duration) {
 
 // ShownTrail returns the trail of the record or the copy that the explanation follows. It is nil if that is the one of Trail.
 func (f *Failure) ShownTrail() *identity.Trail { return f.shownTrail }
-
-// Waits reports whether a process owes work on the missing record, so that its threads may tell more. machine is "" if it is not known.
-func (f *Failure) Waits() (machine string, ok bool) { return f.why.Owes, f.why.Waits }
-
-// BlamesWeakAcks reports whether the cause is that the brokers lost a record that was sent with acks=1.
-func (f *Failure) BlamesWeakAcks() bool { return f.Code == causes.Acks1 }
 
 // Steps formats the steps of an explanation like the story of a record. Each one begins with a line feed.
 func Steps(steps []explain.Step) string {

@@ -41,6 +41,8 @@ func destinationOf(x Effect) destination {
 	return destination{x.Record.Topic, x.End}
 }
 
+func hasContent(x Effect) bool { return x.Record != nil || x.Content != "" }
+
 func contentOf(x Effect) string {
 	if x.Record != nil {
 		return ledger.ContentOf(*x.Record)
@@ -184,20 +186,18 @@ func repeatsElement(r Record) bool {
 // countable returns the outputs of each record that may be counted. A record has none if it shares its id or an output with another
 // record, or if its outputs went to several destinations, as after a dead letter.
 func countable(records Records, effects []Effect) map[string][]Effect {
-	inputs, parts, outputs := map[string]int{}, map[int]int{}, map[string][]Effect{}
-	for _, r := range records {
-		inputs[r.ID()]++
+	outputs := map[string][]Effect{}
+	if !slices.ContainsFunc(effects, hasContent) {
+		return outputs
 	}
 	effects = xslices.Filter(effects, isOwn)
-	for _, x := range effects {
-		parts[x.Index]++
-	}
+	inputs, parts := xslices.CountBy(records, Record.ID), xslices.CountBy(effects, func(x Effect) int { return x.Index })
 	for _, x := range effects {
 		own := outputs[x.ID]
 		if parts[x.Index] > 1 || len(own) > 0 && destinationOf(own[0]) != destinationOf(x) {
 			inputs[x.ID] = 0
 		}
-		if x.Record != nil || x.Content != "" {
+		if hasContent(x) {
 			outputs[x.ID] = append(own, x)
 		}
 	}

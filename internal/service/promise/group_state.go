@@ -63,17 +63,11 @@ func (w *Witness) Settled(now time.Duration) bool {
 
 // HasLostPartition reports whether a machine has had a partition since a time that its group has given to another one last.
 func (w *Witness) HasLostPartition(machine string, since time.Duration) bool {
-	all := w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Assigned })
-	for i, had := range all {
-		if had.Machine != machine || had.At < since {
-			continue
-		}
-		later := xslices.Filter(all[i:], func(e *ledger.ClientEvent) bool { return e.Group == had.Group && e.In == had.In })
-		if later[len(later)-1].Machine != machine {
-			return true
-		}
-	}
-	return false
+	all := w.EventsOf(history.Assigned)
+	return slices.ContainsFunc(all, func(had *ledger.ClientEvent) bool {
+		isSame := func(e *ledger.ClientEvent) bool { return e.Group == had.Group && e.In == had.In }
+		return had.Machine == machine && had.At >= since && all.Last(ledger.Forever, isSame).Machine != machine
+	})
 }
 
 // longestRestart is the longest time until a service that has failed starts again (bubble.Cluster.Service).

@@ -17,13 +17,8 @@ const HealthRule = "crashes, fencing, rebalances and rejected commits must not k
 
 // Health is the fault-free part of a run. Unlike after faults, progress excuses nothing there.
 type Health struct {
-	Witness     *Witness
+	Observation
 	From, Until time.Duration
-	Machines    []string // of all services
-	Crashes     []Crash
-	Exits       []Crash // every end of a process that no fault caused, clean or not
-	// Name spells a guarantee as the user does.
-	Name func(Kind) string
 }
 
 const (
@@ -37,7 +32,7 @@ const (
 // Check returns a failure if crashes, fencing, rebalances or rejected commits keep recurring. It also returns the time of the last
 // event that could begin such a series, or 0. A caller that watches for [RestTime] after it can be sure that the run is healthy.
 func (h Health) Check() (f *Failure, last time.Duration) {
-	crashes := xslices.Filter(h.Crashes, func(c Crash) bool { return h.has(c.At) })
+	crashes := xslices.Filter(h.Surroundings.Crashes, func(c Crash) bool { return h.has(c.At) })
 	for _, c := range crashes {
 		last = max(last, c.At)
 	}
@@ -56,7 +51,7 @@ func (h Health) Check() (f *Failure, last time.Duration) {
 	var fencings, rebalances []wiretap.Churn
 	for _, c := range h.Witness.Tap.Churn() {
 		switch {
-		case !slices.Contains(h.Machines, c.Machine):
+		case !slices.Contains(h.Surroundings.Machines, c.Machine):
 		case c.Fencing && h.has(c.At):
 			fencings, last = append(fencings, c), max(last, c.At)
 		case !c.Fencing && counts(c.At, c.Group):
@@ -64,7 +59,7 @@ func (h Health) Check() (f *Failure, last time.Duration) {
 		}
 	}
 	endless := func(churn []wiretap.Churn) *Failure {
-		return h.Witness.endlessChurn(h.Name(NoEndlessRebalancing), churn, h.From, len(h.Machines), crashes)
+		return h.Witness.EndlessRebalancing(h.Name(NoEndlessRebalancing), churn, h.From, len(h.Surroundings.Machines), crashes)
 	}
 	// Fencing causes crashes, crashes cause rebalances, and rebalances reject commits.
 	f = cmp.Or(endless(fencings), CrashLoop(h.Name(NoCrashLoop), crashes, h.From), endless(rebalances), h.rejectedCommits(counts))
@@ -75,7 +70,9 @@ func (h Health) has(at time.Duration) bool { return h.From <= at && at <= h.Unti
 
 // hasOtherMembers reports whether a client of the test has joined a group. It may rebalance the group on purpose.
 func (h Health) hasOtherMembers(group string) bool {
-	return slices.ContainsFunc(h.Witness.Tap.Churn(), func(c wiretap.Churn) bool { return c.Group == group && !slices.Contains(h.Machines, c.Machine) })
+	return slices.ContainsFunc(h.Witness.Tap.Churn(), func(c wiretap.Churn) bool {
+		return c.Group == group && !slices.Contains(h.Surroundings.Machines, c.Machine)
+	})
 }
 
 // exitsNear returns the exits of members that explain a rebalance of one of some groups.
@@ -94,7 +91,7 @@ func (h Health) recurs(e Crash) bool {
 func (h Health) rejectedCommits(counts func(at time.Duration, groups ...string) bool) (f *Failure) {
 	const format = "%d offset commits of %s were rejected with %s"
 	for _, s := range h.Witness.Tap.Errors() {
-		if s.API != "OffsetCommit" || !slices.Contains(h.Machines, s.Machine) {
+		if s.API != "OffsetCommit" || !slices.Contains(h.Surroundings.Machines, s.Machine) {
 			continue
 		}
 		times := xslices.Filter(s.Times, func(at time.Duration) bool { return counts(at, h.Witness.Tap.UseOf(s.Machine).Groups...) })

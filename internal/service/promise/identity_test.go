@@ -76,7 +76,7 @@ func TestEachCauseHasItsSentenceAndShowsItsProof(t *testing.T) {
 			}
 		}
 		shows := func(words string) bool { return strings.Contains(strings.Join(f.Brief(), "\n"), words) }
-		if strings.Contains(f.Why(), "was killed") && !shows("is killed") || strings.Contains(f.Why(), " exited") && !shows("exited") {
+		if strings.Contains(f.Reason, "was killed") && !shows("is killed") || strings.Contains(f.Reason, " exited") && !shows("exited") {
 			t.Errorf("seed %d: the cause names an end that the report does not show:\n%s", seed, f.Text())
 		}
 	})

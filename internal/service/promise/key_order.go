@@ -38,10 +38,8 @@ func (b *Check) HasOrder() bool { return b.hasOrder }
 // order looks for effects that are not in the order of their records. It allows that a service goes back in the
 // log. From there on, it must not leave out a record. A request that failed may take effect at any time, and is not among the records.
 func (b *Check) order(byID map[string][]Effect) bool {
-	ids, records := map[string]int{}, b.withoutRequeued(byID)
-	for _, r := range records {
-		ids[r.ID()]++
-	}
+	records := b.withoutRequeued(byID)
+	ids := xslices.CountBy(records, Record.ID)
 	lanes := map[lane]Records{}
 	for _, r := range records {
 		if orderKey(r) != "" && r.Offset >= 0 && ids[r.ID()] == 1 && len(byID[r.ID()]) > 0 && !b.inRange[r.ID()] {
@@ -73,10 +71,7 @@ func (b *Check) order(byID map[string][]Effect) bool {
 // withoutRequeued returns the records without the copies that a consumer has written back to their topic for a retry. Such a copy must not
 // take its original out of the order.
 func (b *Check) withoutRequeued(byID map[string][]Effect) Records {
-	consumers, originals := map[string]bool{}, map[string]Record{}
-	for _, x := range b.Effects {
-		consumers[ServiceOf(x.Machine)] = true
-	}
+	consumers, originals := xslices.Keys(b.Effects, func(x Effect) string { return ServiceOf(x.Machine) }), map[string]Record{}
 	isOfConsumer := func(r Record) bool { return r.Send() != nil && consumers[ServiceOf(r.Send().Producer)] }
 	for _, r := range b.Records {
 		if r.Send() != nil && !isOfConsumer(r) {

@@ -2,9 +2,6 @@ package promise
 
 import "slices"
 
-// Place names a record by its topic, partition and offset, as Effect.Letter does.
-func Place(r Record) string { return r.Place() }
-
 // LetterFor returns the place of the record for which a broker has written a dead letter (KIP-1191); "" for any other record. A
 // letter need not have the key and the value of its record.
 func LetterFor(r Record) string {

@@ -38,22 +38,9 @@ const LongestLoopWatch = 2 * LongestPace
 // group commits no new offset of that partition, and the instance has no new result. Share groups have their own delivery limit.
 // The rule needs Witness.WatchLoops.
 type Loops struct {
-	Witness *Witness
-	Now     time.Duration
+	Observation
 	// Recovered is when the latest fault has stopped mattering. It lies ahead while one lasts.
 	Recovered time.Duration
-	// Allowed is the longest time that the user allows for a result, or 0. A retry topic may hold a record back that long.
-	Allowed time.Duration
-	// Surroundings has the machines of the services, and may have their output.
-	Surroundings Check
-	Exits        []Crash // every end of a process that no fault caused, clean or not
-	// NewResult returns when a machine has last had a result for a record without one. The rule itself adds the new records and database
-	// writes that the tap has seen.
-	NewResult func(machine string) time.Duration
-	// Effects returns all side effects, also the repeated ones.
-	Effects func() []Effect
-	// Name spells a guarantee as the user does.
-	Name func(Kind) string
 }
 
 // mayBeLoop reports whether the latest of some redeliveries is worth a check, which must read all results.

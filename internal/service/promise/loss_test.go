@@ -114,7 +114,7 @@ func TestEachLossHasItsPlace(t *testing.T) {
 		s := newScene(t, "a", "b")
 		c.play(s)
 		f := s.broken(AtLeastOnce)
-		_, waits := f.Waits()
+		waits := f.Explanation().Waits
 		tells(t, f, c.why)
 		if f.Loss != c.want || waits != (c.want == causes.StillWaiting) || waits == (f.Harm() == SilentLoss) {
 			t.Errorf("%s: want %s with %q; the harm is %s:\n%s", name, c.want, c.why, f.Harm().Name(), f.Text())

@@ -25,7 +25,7 @@ type outputEvidence struct {
 	written    map[string][]Effect // the outputs with their writers, in the order of time
 	attempts   map[string]Records
 	deliveries map[ledger.Position][]*ledger.ClientEvent
-	revoked    []*ledger.ClientEvent
+	revoked    ledger.ClientEvents
 }
 
 func (e *outputEvidence) read() {
@@ -33,15 +33,10 @@ func (e *outputEvidence) read() {
 		return
 	}
 	b, sent := e.check, e.check.Sent()
-	e.written, e.attempts, e.deliveries = map[string][]Effect{}, map[string]Records{}, e.w.DeliveriesByPosition()
-	e.revoked = e.w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Revoked || k == history.Lost })
-	all, topics := xslices.Filter(b.spread(), func(x Effect) bool { return isOwn(x) && e.outputs[x.ID] != nil }), map[string]bool{}
-	for _, x := range all {
-		topics[destinationOf(x).topic] = true
-	}
-	for _, x := range slices.SortedStableFunc(slices.Values(ledger.Attribute(all, sent)), func(x, y Effect) int { return cmp.Compare(x.At, y.At) }) {
-		e.written[x.ID] = append(e.written[x.ID], x)
-	}
+	e.attempts, e.deliveries, e.revoked = map[string]Records{}, e.w.DeliveriesByPosition(), e.w.EventsOf(history.Revoked, history.Lost)
+	all := xslices.Filter(b.spread(), func(x Effect) bool { return isOwn(x) && e.outputs[x.ID] != nil })
+	topics := xslices.Keys(all, func(x Effect) string { return destinationOf(x).topic })
+	e.written = xslices.GroupBy(slices.SortedStableFunc(slices.Values(ledger.Attribute(all, sent)), func(x, y Effect) int { return cmp.Compare(x.At, y.At) }), ledger.IDOf)
 	for _, x := range xslices.Filter(sent, func(x Record) bool { return topics[x.Topic] && b.IDs != nil }) {
 		for _, id := range b.IDs(x) {
 			e.attempts[id] = append(e.attempts[id], x)
@@ -127,9 +122,7 @@ func (e *outputEvidence) wasAttempted(r Record, d difference, words constants) b
 		x.End = d.missing[0].End
 		return len(words.ofOtherType([]Output{x}, d.missing)) == 0 && !slices.Contains(xslices.Map(has, key), key(x))
 	}
-	isFailedWrite := func(x *wiretap.Statement) bool {
-		return x.Writes && !x.Took() && (ledger.HasID(id, x.Text) || ledger.HasID(id, x.Args...))
-	}
+	isFailedWrite := func(x *wiretap.Statement) bool { return x.Writes && !x.Took() && ledger.Names(x, id) }
 	return slices.ContainsFunc(tried, isMissing) || b.Untimed && slices.ContainsFunc(e.w.Tap.Stores.Statements, isFailedWrite)
 }
 
@@ -153,10 +146,8 @@ func (e *outputEvidence) wasInterrupted(r Record, need int) bool {
 	for _, machine := range xslices.Filter([]string{consumer, last.Machine}, func(name string) bool { return name != "" }) {
 		end = min(end, run.FirstEnd(machine, from))
 	}
-	if x := xslices.Find(e.revoked, func(x **ledger.ClientEvent) bool {
-		return (*x).Machine == consumer && (*x).In == r.In() && (*x).At >= from
-	}); x != nil {
-		end = min(end, (*x).At)
+	if x := e.revoked.Next(from, func(x *ledger.ClientEvent) bool { return x.Machine == consumer && x.In == r.In() }); x != nil {
+		end = min(end, x.At)
 	}
 	until := end
 	if !last.InTopic() { // the dependency that fails next may be the one that takes the outputs

@@ -62,25 +62,18 @@ func EffectWait(records Records, effects []Effect) time.Duration {
 
 // CommitWait is EffectWait for commits. open says that a record has none yet, although a client keeps offsets for its partition.
 func (w *Witness) CommitWait(records Records) (longest time.Duration, open bool) {
-	events, waits := map[wiretap.Partition][]*ledger.ClientEvent{}, map[worker][]wait{}
-	for _, e := range w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool {
-		return k == history.CommitInvoked || k == history.GroupOffset
-	}) {
-		if !e.Shared {
-			events[e.In] = append(events[e.In], e)
-		}
-	}
+	events, waits := w.EventsOf(history.CommitInvoked, history.GroupOffset).ByPartition(), map[worker][]wait{}
 	for _, r := range records {
 		own := events[r.In()]
 		// Some services commit the offset of their last record, and not the next one.
-		i := slices.IndexFunc(own, func(e *ledger.ClientEvent) bool {
+		commit := own.Next(0, func(e *ledger.ClientEvent) bool {
 			return e.Kind == history.CommitInvoked && (e.Offset > r.Offset || e.Offset == r.Offset && e.At >= r.At)
 		})
-		if i >= 0 {
-			by := worker{machine: own[i].Machine}
-			waits[by] = append(waits[by], wait{r.At, own[i].At})
+		if commit != nil {
+			by := worker{machine: commit.Machine}
+			waits[by] = append(waits[by], wait{r.At, commit.At})
 		}
-		open = open || i < 0 && len(own) > 0
+		open = open || commit == nil && len(own) > 0
 	}
 	return longestOfWorkers(waits), open
 }
@@ -100,7 +93,7 @@ func (w *Witness) Uncommitted(r Record) bool {
 func (w *Witness) AsDelivered(records Records) Records {
 	all, records := w.DeliveriesByPosition(), slices.Clone(records)
 	for i, r := range records {
-		if own := all[ledger.Position{In: r.In(), Offset: r.Offset}]; len(own) > 0 {
+		if own := all[ledger.PositionOf(r)]; len(own) > 0 {
 			records[i].At = own[len(own)-1].At
 		}
 	}

@@ -160,7 +160,7 @@ func (p *Page) story(rec *recording.Recording) explain.Story {
 	}
 	s := explain.Story{Tone: explain.Broken, Headline: first, Offset: -1}
 	if found != nil && found.Traced() && found.check != nil && strings.HasPrefix(p.Key, found.Key()) {
-		s.Promise, s.Group, s.Why, s.Should = guarantees[found.check.Kind], found.group, found.Why(), found.Should()
+		s.Promise, s.Group, s.Why, s.Should = guarantees[found.check.Kind], found.group, found.Reason, found.Advice.Text
 		if r := found.Record; r.Topic != "" && !r.IsRequest() {
 			s.Partition, s.Offset = fmt.Sprintf("%s-%d", r.Topic, r.Partition), r.Offset
 		}
@@ -168,7 +168,7 @@ func (p *Page) story(rec *recording.Recording) explain.Story {
 		return s
 	}
 	if found != nil && len(found.Events) > 0 && strings.HasPrefix(p.Key, found.Key()) {
-		s.Steps, s.Why, s.Should = found.Steps(), found.Why(), found.Should()
+		s.Steps, s.Why, s.Should = found.Steps(), found.Reason, found.Advice.Text
 		return s
 	}
 	s.Name = "the test reported this" // the page writes it at the last step, below the headline

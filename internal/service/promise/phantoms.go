@@ -59,10 +59,8 @@ func (b *Check) phantomsAmong(w *Witness, strays []Effect, disturbed time.Durati
 // markerBefore returns the fetch of a marker that explains the first stray output, or nil unless markers explain all.
 func (b *Check) markerBefore(w *Witness, strays []Effect) (first *wiretap.Marker) {
 	const reaction, leastCoincidences = 5 * time.Second, 3
-	fetched, markers := w.Tap.Markers, map[ledger.Position]bool{}
-	for _, m := range fetched {
-		markers[ledger.Position{In: m.Partition, Offset: m.Offset}] = true
-	}
+	fetched := w.Tap.Markers
+	markers := xslices.Keys(fetched, func(m wiretap.Marker) ledger.Position { return ledger.Position{In: m.Partition, Offset: m.Offset} })
 	for _, x := range strays {
 		i, _ := slices.BinarySearchFunc(fetched, x.At+1, func(m wiretap.Marker, at time.Duration) int { return cmp.Compare(m.At, at) })
 		if i == 0 || !b.Untimed && x.At > fetched[i-1].At+reaction+w.Pace.NextWrite() {
@@ -98,10 +96,7 @@ func (b *Check) lookOrdinary(strays []Effect) bool {
 
 // Strays returns the effects whose id no record has that was sent, to any topic but that of the outputs.
 func (b *Check) Strays() []Effect {
-	known := map[string]bool{}
-	for _, r := range b.Records {
-		known[r.ID()] = true
-	}
+	known := xslices.Keys(b.Records, Record.ID)
 	isStray := func(x Effect) bool { return !known[x.ID] && !isLetter(x) }
 	if b.Others || len(b.Records) == 0 || !slices.ContainsFunc(b.allEffects, isStray) {
 		return nil

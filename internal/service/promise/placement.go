@@ -50,9 +50,8 @@ func (w *Witness) Misplaced(since time.Duration) []string {
 
 // formOf returns the fields of a JSON object, or the id of a schema of the registry. It is "" for other values.
 func formOf(value string) string {
-	const framing = 5
-	if len(value) > framing && value[0] == 0 {
-		return value[:framing]
+	if len(value) > registryPrefix && value[0] == 0 {
+		return value[:registryPrefix]
 	}
 	var fields map[string]json.RawMessage
 	_ = json.Unmarshal([]byte(value), &fields) // other values have no fields

@@ -151,15 +151,14 @@ func TestADuplicateStartsFromTheEviction(t *testing.T) {
 		f := s.broken(Once)
 		if c.timeout == "" {
 			cites(t, f, causes.Uncommitted, ledger.Consumed, ledger.Consumed)
-		} else if cites(t, f, causes.Evicted, ledger.Removed, ledger.Consumed); !strings.Contains(f.Why(), c.timeout) {
-			t.Errorf("%s: %s", name, f.Why())
+		} else if cites(t, f, causes.Evicted, ledger.Removed, ledger.Consumed); !strings.Contains(f.Reason, c.timeout) {
+			t.Errorf("%s: %s", name, f.Reason)
 		}
 	}
 }
 
 func isStalled(f *Failure) bool {
-	facts, _ := f.Coded()
-	return slices.ContainsFunc(facts, func(x Remark) bool { return x.Code == causes.Stalled })
+	return slices.ContainsFunc(f.Facts, func(x Remark) bool { return x.Code == causes.Stalled })
 }
 
 func TestAStallStartsFromTheErrorAndTheThreadThatExited(t *testing.T) {
@@ -205,7 +204,7 @@ func (s *scene) inOrder(stored ...int) *Failure {
 	for _, i := range stored {
 		log.AddRecord(sent[len(inputs)+i].Key, sent[len(inputs)+i])
 	}
-	b := &Check{Kind: InOrderByKey, Records: Records(inputs).By(Place), Effects: log.Effects, Sent: s.w.Sent, Output: "out", IDs: func(r Record) []string { return []string{r.Key} }}
+	b := &Check{Kind: InOrderByKey, Records: Records(inputs).By(Record.Place), Effects: log.Effects, Sent: s.w.Sent, Output: "out", IDs: func(r Record) []string { return []string{r.Key} }}
 	if !b.Broken() {
 		s.t.Fatal("the order is accepted")
 	}
@@ -226,8 +225,8 @@ func TestAFrozenInstanceIsNotToldToStopWorking(t *testing.T) {
 		}
 		f := s.inOrder([]int{0, 1, 2}[:1+late]...)
 		cites(t, f, causes.LateWork, ledger.Assigned, ledger.Processed)
-		if strings.Contains(f.Should(), "stop processing") != isToldToStop || !strings.Contains(f.Should(), "transaction") {
-			t.Errorf("after %d late outputs: %s", late, f.Should())
+		if strings.Contains(f.Advice.Text, "stop processing") != isToldToStop || !strings.Contains(f.Advice.Text, "transaction") {
+			t.Errorf("after %d late outputs: %s", late, f.Advice.Text)
 		}
 	}
 }

@@ -158,7 +158,7 @@ func failuresOf(t *testing.T, seed int, broken func(*play, Kind, *Failure)) {
 	}
 	for _, kind := range []Kind{AtLeastOnce, AtMostOnce, InOrderByKey} {
 		b := p.check
-		b.Kind, b.Records, b.Effects, b.Sent = kind, p.w.Sent()[:playedRecords].By(Place), p.out.Effects, p.w.Sent
+		b.Kind, b.Records, b.Effects, b.Sent = kind, p.w.Sent()[:playedRecords].By(Record.Place), p.out.Effects, p.w.Sent
 		b.Printed = func(machine string) []Printed { return p.printed[machine] }
 		if p.toTopic {
 			b.Output, b.IDs = "out", func(r Record) []string { return []string{r.Key} }
@@ -176,8 +176,8 @@ func TestEachEventOfAStoryIsInTheRunInThatOrder(t *testing.T) {
 		failuresOf(t, seed, func(p *play, _ Kind, f *Failure) {
 			p.requireTrue(f, seed)
 			seen[f.Kind] += len(f.Events)
-			if (f.Code == "") != (f.Why() == "") {
-				t.Errorf("seed %d: the code is %q, and the cause %q", seed, f.Code, f.Why())
+			if (f.Code == "") != (f.Reason == "") {
+				t.Errorf("seed %d: the code is %q, and the cause %q", seed, f.Code, f.Reason)
 			}
 		})
 	}

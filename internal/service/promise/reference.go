@@ -47,10 +47,7 @@ func (b *Check) outputsByID() map[string][]Effect {
 	effects := b.spread()
 	outputs := countable(b.Records, effects)
 	if b.Unguarded {
-		has := map[string]bool{}
-		for _, x := range effects {
-			has[x.ID] = true
-		}
+		has := xslices.Keys(effects, ledger.IDOf)
 		for _, r := range xslices.Filter(b.Records, func(r Record) bool { return !has[r.ID()] }) {
 			outputs[r.ID()] = nil
 		}

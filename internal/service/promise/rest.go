@@ -39,11 +39,7 @@ func CrashLoop(name string, crashes []Crash, since time.Duration) *Failure {
 
 // EndlessRebalancing describes the first group that has rebalanced again and again since the faults ended, or the first id for
 // which machines have fenced each other. It returns nil if there is none. name is that of the promise.
-func (w *Witness) EndlessRebalancing(name string, since time.Duration, machines int, crashes []Crash) *Failure {
-	return w.endlessChurn(name, w.Tap.Churn(), since, machines, crashes)
-}
-
-func (w *Witness) endlessChurn(name string, churn []wiretap.Churn, since time.Duration, machines int, crashes []Crash) *Failure {
+func (w *Witness) EndlessRebalancing(name string, churn []wiretap.Churn, since time.Duration, machines int, crashes []Crash) *Failure {
 	bySubject := map[string][]wiretap.Churn{}
 	for _, c := range churn {
 		if c.At < since {

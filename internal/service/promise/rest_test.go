@@ -15,7 +15,7 @@ func TestOnlyIDsThatChangeTheirMachineAgainAndAgainAreFencing(t *testing.T) {
 	s := newScene(t)
 	claim := func(machine string) string {
 		s.exchange(machine, 1, &kmsg.InitProducerIDRequest{TransactionalID: new("x")}, &kmsg.InitProducerIDResponse{})
-		if f := s.w.EndlessRebalancing("p", 0, 2, nil); f != nil {
+		if f := s.w.EndlessRebalancing("p", s.w.Tap.Churn(), 0, 2, nil); f != nil {
 			return f.Headline
 		}
 		return ""
@@ -28,7 +28,7 @@ func TestOnlyIDsThatChangeTheirMachineAgainAndAgainAreFencing(t *testing.T) {
 	if text := claim("app-2"); !strings.HasPrefix(text, `p: machines have fenced each other with transactional.id "x", 7 times`) {
 		t.Errorf("%q", text)
 	}
-	if f := s.w.EndlessRebalancing("p", s.now-10*time.Second, 2, nil); f != nil {
+	if f := s.w.EndlessRebalancing("p", s.w.Tap.Churn(), s.now-10*time.Second, 2, nil); f != nil {
 		t.Errorf("fencings during the faults count: %s", f.Text())
 	}
 }

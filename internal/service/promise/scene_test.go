@@ -231,21 +231,20 @@ func withSend(r Record, send ledger.Send) Record {
 // outline returns the codes, kinds and values of a failure, one item a line, so that tests do not depend on its wording.
 func outline(f *Failure) string {
 	lines := []string{f.Headline, "no cause"}
-	if f.Code != "" || f.Why() != "" {
-		lines[1] = fmt.Sprintf("why %s: %s", f.Code, f.Why())
+	if f.Code != "" || f.Reason != "" {
+		lines[1] = fmt.Sprintf("why %s: %s", f.Code, f.Reason)
 	}
 	lines = slices.Concat(lines, f.Intro, xslices.Map(f.Events, func(e Event) string { return outlineOf(e.Data) }))
-	facts, doubts := f.Coded()
-	for _, x := range facts {
+	for _, x := range f.Facts {
 		lines = append(lines, fmt.Sprintf("fact %s: %s", x.Code, x.Text))
 	}
-	for _, x := range doubts {
+	for _, x := range f.Doubts {
 		lines = append(lines, fmt.Sprintf("doubt %s: %s", x.Code, x.Text))
 	}
-	if f.Should() == "" && f.why.Bug == "" {
+	if f.Advice.Text == "" && f.why.Bug == "" {
 		return strings.Join(append(lines, "no fix"), "\n")
 	}
-	return strings.Join(append(lines, joinWords("fix", string(f.why.Bug), f.why.Blamed)+": "+f.Should()), "\n")
+	return strings.Join(append(lines, joinWords("fix", string(f.why.Bug), f.why.Blamed)+": "+f.Advice.Text), "\n")
 }
 
 // outlineOf returns the kind of an event, and then the values that it has.

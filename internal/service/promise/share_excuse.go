@@ -28,10 +28,8 @@ func (w *Witness) spoiled(faults Faults, a ledger.ShareDelivery) bool {
 	if a.End.Cause != view.ShareReleased {
 		return a.Ended > 0 && w.disturbed(faults, a.At, a.Ended)
 	}
-	word := ledger.WholeWord(a.Machine)
 	return slices.ContainsFunc(faults, func(f Fault) bool {
-		at := time.Duration(f.At)
-		return f.Own >= 0 && a.At-time.Second <= at && at <= a.Ended && stops.MatchString(f.Text) && word.MatchString(f.Text+" "+f.Who)
+		return f.Own >= 0 && a.At-time.Second <= f.Time() && f.Time() <= a.Ended && stops.MatchString(f.Text) && f.Names(a.Machine)
 	})
 }
 
@@ -60,7 +58,7 @@ func (w *Witness) Excuse(b *Check, faults Faults) {
 			}
 			switch end := all[len(all)-1].End; {
 			case end.State == view.ShareArchiving && slices.ContainsFunc(b.Effects, isLetter) && w.disturbed(faults, end.At, end.At+letterTime):
-			case end.State != view.ShareArchived && end.State != view.ShareArchiving, end.Cause == view.ShareRejected:
+			case !all[len(all)-1].IsArchived(), end.Cause == view.ShareRejected:
 				return false
 			case !slices.ContainsFunc(all, func(a ledger.ShareDelivery) bool { return w.spoiled(faults, a) }):
 				return false

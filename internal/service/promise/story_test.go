@@ -203,7 +203,7 @@ func TestAWrongOrderNamesTheRecordThatCameTooEarly(t *testing.T) {
 	var log Log
 	log.Add(Effect{ID: "in-0@1", At: s.now + time.Second, Machine: "app-1"})
 	log.Add(Effect{ID: "in-0@0", At: s.now + 2*time.Second, Machine: "app-1"})
-	b := &Check{Kind: InOrderByKey, Records: s.w.Sent().By(Place), Effects: log.Effects}
+	b := &Check{Kind: InOrderByKey, Records: s.w.Sent().By(Record.Place), Effects: log.Effects}
 	if !b.Broken() {
 		t.Fatal("the order is accepted")
 	}

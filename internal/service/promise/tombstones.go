@@ -12,18 +12,16 @@ import (
 // A dropped tombstone then goes unnoticed, and a processed one looks like a duplicate. So Broken requires only that such an id has
 // some effect, and the caller reports a coverage gap.
 func (b *Check) AmbiguousIDs() map[string]bool {
-	effects := map[string][]Effect{}
-	for _, x := range b.Effects {
-		effects[x.ID] = append(effects[x.ID], x)
+	checksTombstones := slices.ContainsFunc(b.Records, Record.IsTombstone)
+	// Sent is costly, and another tombstone matters only for an id with several effects.
+	if !checksTombstones && (len(xslices.Keys(b.Effects, ledger.IDOf)) == len(b.Effects) || !slices.ContainsFunc(b.Sent(), Record.IsTombstone)) {
+		return nil
 	}
+	effects := xslices.GroupBy(b.Effects, ledger.IDOf)
 	// Equal records in a topic are duplicates. Equal lines or calls may also be those of a value and its tombstone.
 	hasSeveral := func(r Record) bool {
 		all := own(effects[r.ID()])
 		return len(all) > 1 && (!all[0].InTopic() || len(groupBy(all, verbatim)) > 1)
-	}
-	checksTombstones := slices.ContainsFunc(b.Records, Record.IsTombstone)
-	if !checksTombstones && !slices.ContainsFunc(b.Records, hasSeveral) {
-		return nil // Sent is costly
 	}
 	count, topics := map[string]int{}, map[string]Record{}
 	for _, r := range b.Records {

@@ -7,7 +7,6 @@ import (
 
 	"trial/checks/history"
 	"trial/internal/service/ledger"
-	"trial/internal/wiretap"
 )
 
 // wait is the time from the acknowledgement of a record to its first effect, or to the first commit that passes it.
@@ -20,18 +19,12 @@ func (w *Witness) LongestStandstill(since time.Duration, records Records, effect
 	for _, x := range ledger.Attribute(effects, w.Sent()) { // Trial's reader meets the faults too, and may see an effect late
 		first[x.ID] = min(x.At, cmp.Or(first[x.ID], x.At))
 	}
-	commits := map[wiretap.Partition][]*ledger.ClientEvent{} // with rising offsets
-	for _, e := range w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.CommitInvoked }) {
-		if own := commits[e.In]; e.Done > 0 && (len(own) == 0 || e.Offset > own[len(own)-1].Offset) {
-			commits[e.In] = append(own, e)
-		}
-	}
+	commitOf := w.EventsOf(history.CommitInvoked).FirstCommits()
 	var waits []wait
 	for _, r := range records {
-		done, own := first[r.ID()], commits[wiretap.Partition{Topic: r.Topic, Number: r.Partition}]
-		i, _ := slices.BinarySearchFunc(own, r.Offset+1, func(e *ledger.ClientEvent, next int64) int { return cmp.Compare(e.Offset, next) })
-		if i < len(own) {
-			done = min(own[i].Done, cmp.Or(done, own[i].Done))
+		done := first[r.ID()]
+		if c := commitOf(r); c != nil {
+			done = min(c.Done, cmp.Or(done, c.Done))
 		}
 		if done > since {
 			waits = append(waits, wait{max(r.At, since), done})

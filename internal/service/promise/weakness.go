@@ -117,7 +117,7 @@ func (w *Witness) BlameKafka(f *Failure) {
 		f.Weakness = w.blamed(xslices.Find(w.weaknesses(), func(x *checks.Weakness) bool { return w.waitsForOffsets(x, f.Replica) > 0 }))
 	}
 	if f.Weakness == nil {
-		f.Facts = xslices.AppendNew(slices.Clip(f.Facts), Unrelated(w.weaknesses()))
+		f.Facts = xslices.AppendNew(slices.Clip(f.Facts), Remark{Text: Unrelated(w.weaknesses())})
 	}
 }
 

@@ -29,11 +29,11 @@ type ranges struct {
 	w      *Witness
 	check  *Check
 	list   []checks.Weakness
-	events map[wiretap.Partition][]*ledger.ClientEvent // of the consumers that do the work
+	events map[wiretap.Partition]ledger.ClientEvents // of the consumers that do the work
 }
 
 func newRanges(w *Witness, b *Check, l *ledger.Ledger) *ranges {
-	return &ranges{l, w, b, w.weaknesses(), map[wiretap.Partition][]*ledger.ClientEvent{}}
+	return &ranges{l, w, b, w.weaknesses(), map[wiretap.Partition]ledger.ClientEvents{}}
 }
 
 func nameOf(r Record) string { return fmt.Sprintf("%s-%d", r.Topic, r.Partition) }
@@ -71,23 +71,16 @@ func isOfGroup(x *checks.Weakness, e *ledger.ClientEvent) bool {
 	return x.Group == "" || x.Group == e.Group
 }
 
-func (g *ranges) find(explains func(*checks.Weakness) bool) *checks.Weakness {
-	return xslices.Find(g.list, explains)
-}
-
 // of returns the events of one kind in the partition of a record.
-func (g *ranges) of(r Record, kind history.Kind) []*ledger.ClientEvent {
+func (g *ranges) of(r Record, kind history.Kind) ledger.ClientEvents {
 	if _, known := g.events[r.In()]; !known {
-		g.events[r.In()] = g.PartitionOf(r).Events
+		g.events[r.In()] = g.PartitionOf(r).ClientEvents
 	}
-	return xslices.Filter(g.events[r.In()], func(e *ledger.ClientEvent) bool { return e.Kind == kind })
+	return g.events[r.In()].Where(ledger.Is(kind))
 }
 
 func (g *ranges) latest(r Record, kind history.Kind) *ledger.ClientEvent {
-	if all := g.of(r, kind); len(all) > 0 {
-		return all[len(all)-1]
-	}
-	return nil
+	return g.of(r, kind).Last(ledger.Forever, ledger.Is(kind))
 }
 
 func (g *ranges) deliveries(r Record) []*ledger.ClientEvent {
@@ -125,7 +118,7 @@ func (g *ranges) explain() (found []*checks.Weakness) {
 // losing returns the weakness by which a record has no effect, or nil.
 func (g *ranges) losing(r Record) *checks.Weakness {
 	outputs := g.outputs(r)
-	hidesOutput := g.find(func(x *checks.Weakness) bool {
+	hidesOutput := xslices.Find(g.list, func(x *checks.Weakness) bool {
 		return slices.ContainsFunc(outputs, func(out Record) bool {
 			return ledger.Acked(out) && hides(x, out) || isIn(x, out) && g.w.impairs(x) && !slices.ContainsFunc(outputs, ledger.Acked)
 		})
@@ -157,7 +150,7 @@ func (g *ranges) withholding(r Record) *checks.Weakness {
 	}
 	owner, held := g.latest(r, history.Assigned), g.latest(r, history.FetchDone) // the latter has a last stable offset below the high watermark
 	isPassed := slices.ContainsFunc(g.of(r, history.CommitInvoked), func(e *ledger.ClientEvent) bool { return e.Done > 0 && e.Offset > r.Offset })
-	return g.find(func(x *checks.Weakness) bool {
+	return xslices.Find(g.list, func(x *checks.Weakness) bool {
 		lasts := x.Until == clock.Never && !isPassed
 		switch {
 		case hasOffsets(x):
@@ -236,7 +229,7 @@ func (g *ranges) uncertainCommits(x *checks.Weakness, r Record) (list []*ledger.
 // skipping returns the weakness that has committed the offset of a record, although the transaction with its output was aborted. The
 // record is a copy of input.
 func (g *ranges) skipping(r, input Record) *checks.Weakness {
-	return g.find(func(x *checks.Weakness) bool {
+	return xslices.Find(g.list, func(x *checks.Weakness) bool {
 		return !x.Open && slices.ContainsFunc(g.uncertainCommits(x, r), func(e *ledger.ClientEvent) bool {
 			writes := slices.Concat(g.outputs(input), g.Forwards(r, input.ID()))
 			return e.Txn.State != wiretap.TxnCommitted && slices.ContainsFunc(writes, func(out Record) bool { return out.Send().Txn == e.Txn })
@@ -249,7 +242,7 @@ func (g *ranges) published(r Record) *checks.Weakness {
 	if r.Send() == nil || r.Send().Txn == nil || r.Send().Txn.State == wiretap.TxnCommitted {
 		return nil
 	}
-	return g.find(func(x *checks.Weakness) bool { return !x.Open && hides(x, r) })
+	return xslices.Find(g.list, func(x *checks.Weakness) bool { return !x.Open && hides(x, r) })
 }
 
 // publishing returns the weakness by which a record of an uncommitted transaction has an effect, or nil.
@@ -344,7 +337,7 @@ func (g *ranges) hasTwoOwners(x *checks.Weakness, r Record, deliveries []*ledger
 func (g *ranges) reordering(pair ...Record) (Record, *checks.Weakness) {
 	for _, r := range pair {
 		effects := xslices.Filter(g.Effects, func(x Effect) bool { return x.ID == r.ID() })
-		twice := g.find(func(x *checks.Weakness) bool { return g.hasTwoOwners(x, r, g.deliveries(r)) })
+		twice := xslices.Find(g.list, func(x *checks.Weakness) bool { return g.hasTwoOwners(x, r, g.deliveries(r)) })
 		if x := cmp.Or(append(g.ghosts(effects), twice)...); x != nil {
 			return r, x
 		}

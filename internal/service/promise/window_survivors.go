@@ -67,7 +67,7 @@ func (f *windowFinder) takesOver(other, h *hold, x timedWrite) bool {
 // hasWritten reports whether the process of a survivor has written to a database or to another topic while it had the record.
 func (f *windowFinder) hasWritten(s Survivor, sent Records) bool {
 	meanwhile := func(machine string, at time.Duration) bool { return machine == s.Machine && s.Got <= at && at <= s.At }
-	for _, x := range f.Exposure.Statements {
+	for _, x := range f.Transactions {
 		if len(x.Args) > 0 && meanwhile(x.Machine, x.Sent) {
 			return true
 		}

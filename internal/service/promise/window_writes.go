@@ -76,6 +76,13 @@ func (s *idSet) in(texts ...string) (ids []string) {
 	return ids
 }
 
+// readWrites finds the copies and the effects of each record.
+func (f *windowFinder) readWrites(tap *wiretap.Tap, sent Records) {
+	f.readCopies(sent)
+	f.readStatements(slices.Concat(tap.Stores.Statements, f.Transactions))
+	f.readEffects(sent)
+}
+
 // readCopies finds the records that services have passed on to other topics.
 func (f *windowFinder) readCopies(sent Records) {
 	firsts := xslices.DistinctBy(f.Records, func(r Record) string { return r.Topic }) // of each topic, because joined lists can have different ids

@@ -10,7 +10,6 @@ import (
 	"trial/faults"
 	"trial/internal/service"
 	"trial/internal/service/ledger"
-	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
 
@@ -22,8 +21,6 @@ type Exposure struct {
 	MayHold bool
 	// NewLines has, by machine, when it was the first to run a line that no record had needed before the faults.
 	NewLines map[string][]Printed
-	// Statements are those of a database that the tap does not see.
-	Statements []*wiretap.Statement
 	// Ends are in the order of time. Survived gets the records that have outlived one of them.
 	Ends     []ProcessEnd
 	Survived func(Survivor)
@@ -49,9 +46,7 @@ func (b *Check) Windows(w *Witness, e Exposure) service.Windows {
 		return service.Windows{}
 	}
 	f, sent := newWindowFinder(b, e), b.Sent()
-	f.readCopies(sent)
-	f.readStatements(slices.Concat(w.Tap.Stores.Statements, e.Statements))
-	f.readEffects(sent)
+	f.readWrites(w.Tap, sent)
 	holds := append(f.requests(), readHolds(w.Tap, f.carriers)...)
 	found := f.examine(holds)
 	f.findSurvivors(holds, sent)
@@ -60,7 +55,7 @@ func (b *Check) Windows(w *Witness, e Exposure) service.Windows {
 
 func newWindowFinder(b *Check, e Exposure) *windowFinder {
 	f := &windowFinder{Check: b, Exposure: e, ids: idSet{has: map[string]bool{}}, carriers: map[ledger.Position]*carrier{}, effects: map[string][]timedWrite{},
-		copies: map[string][]timedWrite{}, files: map[string][]Printed{}, reads: map[[2]string]bool{}, checked: map[*commitStep]bool{}, open: map[*commitStep]bool{},
+		copies: map[string][]timedWrite{}, files: map[string][]Printed{}, checked: map[*commitStep]bool{}, open: map[*commitStep]bool{},
 		unsure: map[string]bool{}}
 	for _, r := range b.Records {
 		f.ids.add(r.ID())
@@ -85,13 +80,7 @@ func (f *windowFinder) requests() (holds []*hold) {
 }
 
 func (f *windowFinder) examine(holds []*hold) service.Windows {
-	services := map[string]string{} // by machine
-	for _, h := range holds {
-		if services[h.machine] == "" {
-			services[h.machine] = ServiceOf(h.machine)
-		}
-		f.reads[[2]string{services[h.machine], h.Topic}] = true
-	}
+	f.reads = xslices.Keys(holds, func(h *hold) [2]string { return [2]string{ServiceOf(h.machine), h.Topic} })
 	for _, h := range holds {
 		for _, id := range h.ids {
 			if h.freed != nil {

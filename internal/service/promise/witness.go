@@ -29,6 +29,24 @@ type Witness struct {
 	written   writtenContent
 }
 
+// Observation is what a front end knows about the services of a run at one time.
+type Observation struct {
+	Witness *Witness
+	Now     time.Duration
+	// Surroundings has the machines, their crashes and the sent records. Each check begins as a copy of it.
+	Surroundings Check
+	Exits        []Crash // every end of a process that no fault caused, clean or not
+	// Allowed is the longest time that the user allows for a result, or 0. A retry topic may hold a record back that long.
+	Allowed time.Duration
+	// NewResult returns when a machine has last had a result for a record without one. Loops adds the new records and database
+	// writes that the tap has seen.
+	NewResult func(machine string) time.Duration
+	// Effects returns all side effects, also the repeated ones.
+	Effects func() []Effect
+	// Name spells a guarantee as the user does.
+	Name func(Kind) string
+}
+
 // Watch starts to follow a run with guests.
 func Watch(s *run.Stage) *Witness {
 	other, p := run.EngineOf(s), s.Plan()

@@ -60,7 +60,7 @@ func (r *Replicas) Dead(since, now time.Duration) *promise.Failure {
 			f.Headline = fmt.Sprintf("%s: %s still runs, but has not been in its group since %s. Trial has waited %v after the faults",
 				ReplicasWork, x.Machine, promise.When(r.Tap.UseOf(x.Machine).Member), (now - since).Round(time.Second))
 			f.TellSilence(r.Tap, now)
-			f.Facts = []string{"all instances of " + x.Service + " were group members before the faults, and another one still is"}
+			f.AddFact("", "all instances of %s were group members before the faults, and another one still is", x.Service)
 			return f
 		}
 	}

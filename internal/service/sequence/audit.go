@@ -37,7 +37,7 @@ func (c Comparison) Warnings(advice string, strays []promise.Effect, disturbed t
 	r := c.run
 	list := r.warning(exits.MissingOutput, c.MissingOutputs(advice))
 	if c.Holds && len(r.Tested) > 0 {
-		list = append(list, r.duplicates(r.audit().Duplicates(c.Check, c.Transactions))...)
+		list = append(list, r.duplicates(r.audit().Duplicates(c.Check))...)
 	}
 	return append(list, r.warning(exits.PhantomInput, c.Phantoms(r.Witness, strays, disturbed))...)
 }

@@ -86,6 +86,5 @@ func (c Comparison) CrashWindows(e promise.Exposure) service.Windows {
 	if !c.Holds {
 		return service.Windows{}
 	}
-	e.Statements = c.Transactions
 	return c.Windows(c.run.Witness, e)
 }

@@ -9,26 +9,16 @@ import (
 
 // Run is what a front end has observed so far.
 type Run struct {
-	Witness *promise.Witness
-	Now     time.Duration
+	promise.Observation
 	Working time.Duration // when the workload began; until then a service may exit because its dependencies aren't up
 	Faults  promise.Faults
 	Log     rounds.FaultLog
-	Changed bool            // a change that Log lacks, such as a denied permission, may still hinder the services
-	Exits   []promise.Crash // every end of a process that no fault caused, clean or not
-	// Surroundings has the machines, their crashes and the sent records. Each check begins as a copy of it.
-	Surroundings promise.Check
-	Tested       []string // the machines of the services that are no dependencies
+	Changed bool     // a change that Log lacks, such as a denied permission, may still hinder the services
+	Tested  []string // the machines of the services that are no dependencies
 	// CommitLine returns the source line that last committed or marked an offset on a machine by a time, as in main.go:36, or "".
 	CommitLine func(machine string, by time.Duration) string
 	// NoDeadline says that promise.Within only requires the outputs, because a fault scenario has lifted its deadline.
 	NoDeadline bool
-
-	// See promise.Loops for these.
-	Allowed   time.Duration
-	NewResult func(machine string) time.Duration
-	Effects   func() []promise.Effect
-	Name      func(promise.Kind) string
 }
 
 // Host lets a check continue a run. Sleep reports whether the run goes on.
@@ -39,8 +29,7 @@ type Host struct {
 
 // Health is promise.Health.Check for a time without faults.
 func (r Run) Health(from, until time.Duration) (f *promise.Failure, lastTrouble time.Duration) {
-	s := &r.Surroundings
-	f, lastTrouble = promise.Health{Witness: r.Witness, From: from, Until: until, Machines: s.Machines, Crashes: s.Crashes, Exits: r.Exits, Name: r.Name}.Check()
+	f, lastTrouble = promise.Health{Observation: r.Observation, From: from, Until: until}.Check()
 	return r.withRepeatedError(f, from), lastTrouble
 }
 
@@ -50,14 +39,14 @@ func (r Run) Rest(kind promise.Kind, since time.Duration) *promise.Failure {
 	if kind == promise.NoCrashLoop {
 		return r.withRepeatedError(promise.CrashLoop(r.Name(kind), s.Crashes, since), since)
 	}
-	return r.withRepeatedError(r.Witness.EndlessRebalancing(r.Name(kind), since, len(s.Machines), s.Crashes), since)
+	return r.withRepeatedError(r.Witness.EndlessRebalancing(r.Name(kind), r.Witness.Tap.Churn(), since, len(s.Machines), s.Crashes), since)
 }
 
 // withRepeatedError adds the Kafka error that the instance keeps getting. f may be nil.
 func (r Run) withRepeatedError(f *promise.Failure, since time.Duration) *promise.Failure {
 	if f != nil && f.Kind != promise.NotWorking { // rejected commits name their error
 		if repeated := r.Witness.RepeatedError([]string{f.Replica}, since); repeated != "" {
-			f.Facts = append(f.Facts, repeated)
+			f.AddFact("", "%s", repeated)
 		}
 	}
 	return f
@@ -67,8 +56,7 @@ func (r Run) withRepeatedError(f *promise.Failure, since time.Duration) *promise
 func (r Run) Loop() *promise.Failure { return r.loops().Check() }
 
 func (r Run) loops() promise.Loops {
-	l := promise.Loops{Witness: r.Witness, Now: r.Now, Recovered: r.Log.Recovered(), Allowed: r.Allowed, Surroundings: r.Surroundings, Exits: r.Exits,
-		NewResult: r.NewResult, Effects: r.Effects, Name: r.Name}
+	l := promise.Loops{Observation: r.Observation, Recovered: r.Log.Recovered()}
 	if r.Changed {
 		l.Recovered = r.Now
 	}

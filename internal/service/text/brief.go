@@ -15,10 +15,10 @@ var alwaysShown = []causes.Code{"", causes.FactUndecoded, causes.FactUnordered, 
 // Brief returns the part of a story that leads to its failure, without what the cause says. The cause and the loss may be "".
 func (s Story) Brief(cause causes.Code, loss causes.Loss) Story {
 	const most = 6
-	s.Facts = xslices.Filter(s.Facts, func(text string) bool {
-		return slices.Contains(alwaysShown, s.codes[text]) || cause == "" && s.codes[text] != causes.FactMoreVaried
+	s.Facts = xslices.Filter(s.Facts, func(r Remark) bool {
+		return slices.Contains(alwaysShown, r.Code) || cause == "" && r.Code != causes.FactMoreVaried
 	})
-	s.Doubts = xslices.Filter(s.Doubts, func(text string) bool { return s.codes[text] != causes.DoubtInFlight })
+	s.Doubts = xslices.Filter(s.Doubts, func(r Remark) bool { return r.Code != causes.DoubtInFlight })
 	s.Events = xslices.Filter(s.Events, func(e Event) bool { return !e.source().Aside || e.Proves })
 	var lastDelivery time.Duration
 	if i := xslices.LastIndex(s.Events, func(e Event) bool { return e.Kind == ledger.Consumed }); i >= 0 {

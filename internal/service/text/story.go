@@ -3,7 +3,6 @@ package text
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -19,11 +18,9 @@ import (
 type Story struct {
 	Intro  []string // says what the events are about
 	Events []Event  // in the order of the run
-	Facts  []string // that have no time
-	Doubts []string // what the run does not show
+	Facts  []Remark // that have no time
+	Doubts []Remark // what the run does not show
 	Also   []string // further things that are wrong
-
-	codes map[string]causes.Code // of Facts and Doubts, by their texts
 }
 
 // Event is a line of a timeline.
@@ -78,12 +75,12 @@ func (s *Story) Tell(x *causes.Explanation) {
 	s.Intro = append(s.Intro, xslices.Map(x.Intro, Sentence)...)
 	s.Add(xslices.Map(x.Entries, EventOf)...)
 	for _, c := range x.Facts {
-		if text := Sentence(c); text != "" && !slices.Contains(s.Facts, text) {
-			s.AddFact(c.Code, "%s", text)
+		if text := Sentence(c); text != "" {
+			s.Facts = xslices.AppendNew(s.Facts, Remark{c.Code, text})
 		}
 	}
 	for _, c := range x.Doubts {
-		s.Doubts = append(s.Doubts, s.remark(c.Code, Sentence(c)))
+		s.Doubts = append(s.Doubts, Remark{c.Code, Sentence(c)})
 	}
 	s.Revise(x)
 	s.Events = shortened(s.Events, longest, func(e Event) bool { return e.source().Minor })
@@ -95,8 +92,8 @@ func (s *Story) Revise(x *causes.Explanation) {
 	for i, e := range s.Events {
 		s.Events[i].Proves = e.entry != nil && x.Proves(e.entry)
 	}
-	s.Doubts = xslices.Filter(s.Doubts, func(text string) bool {
-		return s.codes[text] == "" || slices.ContainsFunc(x.Doubts, func(c causes.Claim) bool { return c.Code == s.codes[text] })
+	s.Doubts = xslices.Filter(s.Doubts, func(r Remark) bool {
+		return r.Code == "" || slices.ContainsFunc(x.Doubts, func(c causes.Claim) bool { return c.Code == r.Code })
 	})
 }
 
@@ -137,14 +134,9 @@ func (s *Story) WrongEvent() Event {
 	return Event{}
 }
 
-// Suspects returns the faults of the story, in order. Shrinking tries them first.
-func (s *Story) Suspects() (list ledger.Faults) {
-	for _, e := range s.Events {
-		if e.fault() != nil && !e.needed {
-			list = xslices.AppendNew(list, *e.fault())
-		}
-	}
-	return list
+// Suspects returns the faults that the explanation has put into the story, in order. Shrinking tries them first.
+func (s *Story) Suspects() ledger.Faults {
+	return (&Story{Events: xslices.Filter(s.Events, func(e Event) bool { return !e.needed })}).Faults()
 }
 
 // Faults returns all faults that the story shows, in order.
@@ -199,27 +191,13 @@ func (s *Story) AddNeeded(f ledger.Fault, steps ledger.FaultSteps) {
 
 // Remarks returns the lines that follow the events.
 func (s *Story) Remarks() []string {
-	labelled := func(label string, all []string) []string {
-		return xslices.Map(all, func(text string) string { return label + text })
+	labelled := func(label string, all []Remark) []string {
+		return xslices.Map(all, func(r Remark) string { return label + r.Text })
 	}
-	return slices.Concat(s.Facts, labelled("not known: ", s.Doubts), labelled("also ", s.Also))
+	return slices.Concat(labelled("", s.Facts), labelled("not known: ", s.Doubts), xslices.Map(s.Also, func(text string) string { return "also " + text }))
 }
 
-// Coded returns the facts and the doubts with their codes. Those that were appended directly have none.
-func (s *Story) Coded() (facts, doubts []Remark) {
-	coded := func(text string) Remark { return Remark{s.codes[text], text} }
-	return xslices.Map(s.Facts, coded), xslices.Map(s.Doubts, coded)
-}
-
-// AddFact adds to Facts, with a code for JSON.
+// AddFact adds to Facts. The code is for JSON, and may be "".
 func (s *Story) AddFact(code causes.Code, format string, args ...any) {
-	s.Facts = append(s.Facts, s.remark(code, fmt.Sprintf(format, args...)))
-}
-
-// remark notes the code of a fact or a doubt, and returns its text. Copies of the story keep their codes.
-func (s *Story) remark(code causes.Code, text string) string {
-	codes := map[string]causes.Code{}
-	maps.Copy(codes, s.codes)
-	codes[text], s.codes = code, codes
-	return text
+	s.Facts = append(s.Facts, Remark{code, fmt.Sprintf(format, args...)})
 }

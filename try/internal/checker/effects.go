@@ -89,11 +89,11 @@ func (f *Flow) Judge() (ruling.Ruling, sequence.Comparison) {
 func (f *Flow) failure(found *promise.Failure) *ruling.Failure {
 	x, stores := ruling.OfPromise(f.Promise, found), f.Base.Stores
 	if f.instance != "" || f.OfCluster {
-		x.KeepOnlyStoreLoss()
+		x.Refine((*causes.Explanation).KeepOnlyStoreLoss)
 	}
 	if f.instance == "" {
 		if x.Kind == promise.Repeated && len(stores) > 1 && len(f.Run.Witness.Tap.UseOf(stores[0]).Requests) == 0 {
-			x.Facts = append(x.Facts, "these are the rows of all instances of "+f.On+" together; "+HowToCheckEach)
+			x.AddFact("", "these are the rows of all instances of %s together; %s", f.On, HowToCheckEach)
 		}
 		return x
 	}

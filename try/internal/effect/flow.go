@@ -34,7 +34,7 @@ type flow struct {
 	undecided map[string][]string      // by new topic: the ids of its records, which are exempt until one has an effect
 	excused   map[string]bool          // the ids of records that a share group has archived because of faults
 	lastRow   map[string]time.Duration // when a command last printed a row with the id
-	places    map[string]string        // the ids of acknowledged records, by promise.Place
+	places    map[string]string        // the ids of acknowledged records, by Record.Place
 	letters   map[string]bool          // the places for which brokers have written dead letters
 	tried     int                      // records in known
 	acked     int
@@ -210,7 +210,7 @@ func (f *flow) update(t *load.Traffic) (progress bool) {
 		f.version++
 	}
 	for _, x := range f.covered(t)[f.acked:] {
-		id, place := f.by.ID(x), promise.Place(x)
+		id, place := f.by.ID(x), x.Place()
 		if f.DeadLetter != "" {
 			f.places[place] = id
 		}

@@ -58,10 +58,10 @@ func (t *Tracker) addExpired(records promise.Records) {
 		e.places, e.keys = map[string]bool{}, map[string]bool{}
 	}
 	for _, x := range records {
-		if e.places[promise.Place(x)] {
+		if e.places[x.Place()] {
 			continue
 		}
-		e.records, e.places[promise.Place(x)] = append(e.records, x), true
+		e.records, e.places[x.Place()] = append(e.records, x), true
 		if x.Key != "" && !slices.ContainsFunc(t.w.Spec.Loads, func(l *spec.Load) bool { return l.Topic == x.Topic }) {
 			e.keys[x.Key] = true
 		}
@@ -70,7 +70,7 @@ func (t *Tracker) addExpired(records promise.Records) {
 
 // HasExpired reports whether compaction or retention has deleted an unfinished record, or one with its key that a service had passed on.
 func (t *Tracker) HasExpired(x promise.Record) bool {
-	return t.expiry.places[promise.Place(x)] || t.expiry.keys[x.Key]
+	return t.expiry.places[x.Place()] || t.expiry.keys[x.Key]
 }
 
 // note is "" if an event has removed the records on purpose.

@@ -79,14 +79,13 @@ func standsStill(w *world.World, f *ruling.Failure) bool {
 	case !f.Traced():
 		return f.Promise == rounds.ReplicasWork || f.Promise == "" && !f.Worked && len(m.Exits) == 0
 	}
-	_, waits := f.Waits()
-	return waits
+	return f.Explanation().Waits
 }
 
 // suspects returns all machines, and first the one that owes the work.
 func suspects(w *world.World, f *ruling.Failure) []string {
 	all := f.Machines(w.Spec)
-	owes, _ := f.Waits()
+	owes := f.Explanation().Owes
 	if i := slices.Index(all, owes); i > 0 {
 		all[0], all[i] = all[i], all[0]
 	}

@@ -151,7 +151,7 @@ func explain(all []*operation) (promise.Failure, []timeline.Operation) {
 		f.Add(o.event(o == last))
 	}
 	if others > 0 {
-		f.Facts = append(f.Facts, phrase.Count(others, "earlier operation")+" may be part of the conflict")
+		f.AddFact("", "%s may be part of the conflict", phrase.Count(others, "earlier operation"))
 	}
 	slices.SortStableFunc(ops, func(a, b *operation) int { return cmp.Compare(a.called, b.called) })
 	return f, xslices.Map(ops, func(o *operation) timeline.Operation {

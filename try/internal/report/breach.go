@@ -60,10 +60,10 @@ type Event struct {
 func breachOf(f *ruling.Failure) *Breach {
 	b := &Breach{Kind: f.Kind, Promise: f.Promise, Headline: f.Headline, Caveats: f.Caveats, Events: []Event{}}
 	b.Service, b.Replica = f.Blames()
-	b.Why, b.Loss, b.ShortStory = f.Why(), f.Loss, f.Brief()
+	b.Why, b.Loss, b.ShortStory = f.Reason, f.Loss, f.Brief()
 	b.Code, b.Cause, b.NamesBug = f.Code, f.ProvenCause(), f.NamesBug
 	b.Expected, b.Actual, b.Affected, b.Checked = f.Expected, f.Actual, f.Affected, f.Checked
-	b.Facts, b.Doubts = f.Coded()
+	b.Facts, b.Doubts = f.Facts, f.Doubts
 	_, b.Story = promise.Lines(f.Story.Details())
 	if x := f.Record; x.Topic != "" {
 		b.Record = &BreachRecord{x.Topic, x.Partition, x.Offset, x.Key}

@@ -75,7 +75,7 @@ func (r *Report) describeEnd(o *Run) (details string) {
 			f.TellNeeded(o.Faults)
 		}
 		r.Broken, r.Headline, details = breachOf(f), f.Title(), f.Details()
-		r.Promise, r.Should, suspects = f.Promise, f.Should(), f.Suspect
+		r.Promise, r.Should, suspects = f.Promise, f.Advice.Text, f.Suspect
 		r.InCode = append(findings(r.spec, f), r.InCode...)
 		if x := f.Excerpt; x.Machine != "" {
 			r.Output = lastLines(r.spec, xslices.Filter(o.Output, func(l program.Line) bool { return x.From <= l.At && l.At <= x.To }), x.Machine)

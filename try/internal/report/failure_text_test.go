@@ -21,7 +21,7 @@ func TestAFailureBeginsWithItsCauseAlsoAfterJSON(t *testing.T) {
 	made.ShrinkRuns = 3
 	rep, _ := concluded(t, made, ended(world.Outcome{Faults: promise.Faults{{Text: "kill n1"}}, Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: f}}}))
 	rep.InCode = []Finding{{Text: "the setting"}, {Text: "by chance", Aside: true}}
-	want := "FAIL: a is lost\ncause:    " + f.Why() + "\nfix:      begin earlier\ncode:     the setting\n"
+	want := "FAIL: a is lost\ncause:    " + f.Reason + "\nfix:      begin earlier\ncode:     the setting\n"
 	if short, full := rep.Text(), rep.fullText(); !strings.HasPrefix(short, want) || strings.Contains(short, "by chance") || !strings.Contains(full, "by chance") {
 		t.Errorf("%s\n%s", short, full)
 	}

@@ -51,9 +51,8 @@ func (r *Report) Warn(o *Run) {
 		r.Harms, r.causes = map[string]promise.Harm{}, map[string]cause{}
 	}
 	c := cause{WarningCause: search.WarningCause{Code: string(f.Kind), Service: f.Service, Subject: r.hide(f.Subject), Proven: f.Advice.Cause}}
-	c.Why, c.NamesBug = r.hide(f.Why()), f.NamesBug
-	facts, _ := f.Coded()
-	for _, x := range append([]promise.Remark{{Code: f.Code, Text: cmp.Or(f.Why(), f.Headline)}}, facts...) {
+	c.Why, c.NamesBug = r.hide(f.Reason), f.NamesBug
+	for _, x := range append([]promise.Remark{{Code: f.Code, Text: cmp.Or(f.Reason, f.Headline)}}, f.Facts...) {
 		if x.Code != "" {
 			c.Facts = append(c.Facts, promise.Remark{Code: x.Code, Text: r.hide(x.Text)})
 		}
@@ -62,7 +61,7 @@ func (r *Report) Warn(o *Run) {
 		c.Known = f.Known.Name
 	}
 	if f.Weakness != nil {
-		c.Helps = f.Should()
+		c.Helps = f.Advice.Text
 	}
 	for _, found := range findings(r.spec, f) {
 		found.Situation = o.Situation.Name

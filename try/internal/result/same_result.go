@@ -158,12 +158,12 @@ func (c *comparer) referWithout(left ...checker.Units) checker.Reference {
 // doubtful returns the numbers of the units that may have all of their effects, some, or none: they got another answer than in the
 // reference, or retention has deleted them, or a share group has archived them because of faults.
 func (c *Reader) doubtful(ref *Reference) map[int]bool {
-	b := &promise.Check{Kind: promise.AtLeastOnce, Records: c.traffic.Inputs().By(promise.Place)}
+	b := &promise.Check{Kind: promise.AtLeastOnce, Records: c.traffic.Inputs().By(promise.Record.Place)}
 	c.w.Witness.Excuse(b, c.w.Faults())
 	b.Broken()
 	archived, _ := b.Excused()
 	return c.traffic.Doubtful(ref.answers, func(x promise.Record) bool {
-		return c.effects.HasExpired(x) || slices.ContainsFunc(archived, func(y promise.Record) bool { return promise.Place(x) == y.ID() })
+		return c.effects.HasExpired(x) || slices.ContainsFunc(archived, func(y promise.Record) bool { return x.Place() == y.ID() })
 	})
 }
 
