@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"trial/engine/kafka/view"
+	"trial/engine/kafka/weakness"
 )
 
 // onHW checks a new high watermark: it lies within the log (W6) and does not go back (W5). Exception to
@@ -36,6 +37,10 @@ func (c *Checker) onHW(n int, f *view.HWMoved) {
 	if !f.Leader && f.To > f.From && p.current(f.LeaderEpoch) {
 		c.checkFollowed(n, p, f)
 	}
+	if f.Leader && r.forgotExpansion && r.leadsUnregistered() && c.f.Excuse(weakness.UnregisteredLeader, "W3") {
+		r.unbackedHW = f.To
+		return
+	}
 	// After a move to another volume a leader restores its high watermark, and may commit more at once.
 	if f.Leader && f.To > f.From && !c.leadsWithoutRecords(p, r) && (!c.justCopied(r) || p.current(f.LeaderEpoch) && f.To > p.trueHW) {
 		c.advanced(n, p, r, f)
@@ -66,11 +71,7 @@ func (c *Checker) advanced(n int, p *partition, r *replica, f *view.HWMoved) {
 			c.id(n), p.name, f.LeaderEpoch, f.To, r.match, p.trueHW)
 		c.shorten(p, r.match, f.LeaderEpoch)
 	}
-	from := p.trueHW
-	p.commit(r, f.LeaderEpoch, f.To)
-	if !c.muted {
-		c.onCommitted(p, from)
-	}
+	c.commit(p, r, f.LeaderEpoch, f.To)
 	for _, m := range f.MaximalISR {
 		p.rep(c.node(m)).withdrawn = false
 	}
@@ -78,6 +79,15 @@ func (c *Checker) advanced(n int, p *partition, r *replica, f *view.HWMoved) {
 		if i != n && c.incomplete(p, i) {
 			c.failComplete(p, i, fmt.Sprintf("n%d moved the high watermark", c.id(n)))
 		}
+	}
+}
+
+// commit commits a leader's records up to an offset, and checks their content.
+func (c *Checker) commit(p *partition, r *replica, epoch int32, to int64) {
+	from := p.trueHW
+	p.commit(r, epoch, to)
+	if !c.muted {
+		c.onCommitted(p, from)
 	}
 }
 

@@ -94,6 +94,8 @@ type replica struct {
 	unregistered         int32        // 1 + the leader epoch in which this process has led before its registration; else 0
 	overwritten          checks.Range // offsets at which such a leader has replaced records that it had lost
 	wrongEpochs          bool         // such a leader has begun its epoch below the end of an earlier one
+	forgotExpansion      bool         // it leads unregistered and alone, while an ISR expansion of its previous process may succeed
+	unbackedHW           int64        // its high watermark as such a leader, which commits nothing until it is elected again
 	matchedBeforeLoss    int64        // match before a loss ended the era; its election restores these records
 	withdrawn            bool         // the leader has withdrawn its proposal to add the replica to the ISR, and hasn't counted it since
 
@@ -326,7 +328,7 @@ func (l *logModel) truncateLog(r *replica, to int64) {
 	}
 	r.end = min(r.end, to)
 	r.match, r.differed, r.overwritten.To = min(r.match, to), min(r.differed, to), min(r.overwritten.To, to)
-	r.matchedBeforeLoss = min(r.matchedBeforeLoss, to)
+	r.matchedBeforeLoss, r.unbackedHW = min(r.matchedBeforeLoss, to), min(r.unbackedHW, to)
 }
 
 // committedBefore returns how far leaders of earlier epochs have committed. A new leader must have

@@ -90,7 +90,7 @@ type partition struct {
 
 	fewestReplicas int // the smallest replica count that it has had; 0 until it is registered
 
-	proposedToAdd []view.AddedReplica // by the latest ISR change that a leader has proposed
+	proposed view.ISRProposed // the latest ISR change that a leader has proposed
 
 	// uncleanEpochs are the leader epochs of the unclean elections, in order. Several can be above led, because the
 	// controller can elect the next leader before a broker has applied its own election.

@@ -84,6 +84,7 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 	p := c.part(&f.TP)
 	r := p.rep(n)
 	r.checkPoint, r.hwGiven, r.storedHW, r.indexed = true, false, storedHW{}, checks.Range{}
+	r.unregistered = 0 // all its appends are reported, so what a crash leaves above the new end is old, see noteUnreported
 	c.r.w13.Evaluated++
 	if f.Leader {
 		c.r.w13.Fail(-1, c.now, p.where(f.To), "n%d truncated %s to offset %d, but it is the leader in leader epoch %d", c.id(n), p.name, f.To, f.LeaderEpoch)
@@ -115,7 +116,7 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 		r.partial, r.damage = false, noDamage
 		r.log, r.cleanedBatches, r.groups, r.txns, r.start, r.end = nil, nil, nil, nil, f.To, f.To
 		r.producers = nil // the producer state is deleted, too
-		r.matchedBeforeLoss = 0
+		r.matchedBeforeLoss, r.unbackedHW = 0, 0
 		r.match, r.differed, r.overwritten, r.wrongEpochs = min(f.To, p.trueHW), 0, checks.Range{}, false
 		p.follow(r)
 	} else {
@@ -155,6 +156,7 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 			c.id(n), p.name, f.LeaderEpoch, f.HW, f.Start)
 	}
 	r.wrongEpochs = r.wrongEpochs || r.leadsUnregistered() && p.beginsEarly(f.LeaderEpoch, r.end)
+	r.forgotExpansion = r.leadsUnregistered() && len(f.ISR) == 1 && p.mayExpand(f)
 	if c.leadsWithoutRecords(p, r) {
 		return // no client or follower can reach it, and its registration ends its leader epoch
 	}
@@ -163,6 +165,9 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 	if !deposed && (p.unclean(f.LeaderEpoch) || r.diverges() || f.HW <= r.matchedBeforeLoss) && f.HW > p.trueHW {
 		p.commit(r, f.LeaderEpoch, f.HW) // it restores records that an earlier election had lost, or that it alone had committed
 		p.rematch(r)                     // from its log start on
+	}
+	if !deposed && !r.leadsUnregistered() && p.trueHW < f.HW && f.HW <= r.unbackedHW {
+		c.commit(p, r, f.LeaderEpoch, f.HW) // only now can clients see these records
 	}
 	if p.isComplete() {
 		c.checkCovered(n, p, f.HW, "became leader")

@@ -44,9 +44,9 @@ func (c *Checker) onTxnWeakness(n int, f *view.Weakness) {
 	d.records = append(d.records, record)
 }
 
-// doubtLoaded doubts all ids of an unregistered coordinator that lacks committed records.
+// doubtLoaded doubts all ids of an unregistered coordinator whose records may not last.
 func (c *Checker) doubtLoaded(n int, p *partition, f *view.TxnCoordinatorState) {
-	if r := p.rep(n); r.leadsUnregistered() && r.match < p.trueHW {
+	if r := p.rep(n); p.commitsNothing(r) {
 		for i := range f.Txns {
 			c.doubt(n, p, f.Epoch, weakness.UnregisteredLeader, f.Txns[i].ID, f.Txns[i].ProducerID)
 		}

@@ -12,8 +12,21 @@ import (
 // A broker that restarts within its session leads in its old leader epoch until the controller fences it. Only its coordinators
 // write then. If it has lost records, they get the offsets and the leader epoch of the lost ones, so the next leader can't tell that
 // this replica differs from its own.
+//
+// It has also forgotten its AlterPartition request, which the controller still accepts: the old broker epoch is valid. So it can move
+// its high watermark without a replica that joins the ISR and is elected next (Partition.makeLeader). No client sees those records.
 
 func (r *replica) leadsUnregistered() bool { return r.leading && r.unregistered == r.epoch+1 }
+
+// commitsNothing reports whether a replica is an unregistered leader whose records the next leader may lack.
+func (p *partition) commitsNothing(r *replica) bool {
+	return r.leadsUnregistered() && (r.match < p.trueHW || r.forgotExpansion)
+}
+
+// mayExpand reports whether a new leader's metadata lacks the result of a proposal to add a replica to the ISR.
+func (p *partition) mayExpand(f *view.BecameLeader) bool {
+	return len(p.proposed.Added) > 0 && p.proposed.LeaderEpoch == f.LeaderEpoch && p.proposed.PartitionEpoch >= f.PartitionEpoch
+}
 
 // explainByUnregistered is checks.Findings.Explain. It covers the replica of the node whose fact is being checked.
 func (c *Checker) explainByUnregistered(rule, name string) weakness.Kind {
@@ -23,7 +36,7 @@ func (c *Checker) explainByUnregistered(rule, name string) weakness.Kind {
 		if n < 0 || n >= len(p.reps) || !k.ExcusesIn(weakness.Replica, rule) {
 			continue
 		}
-		if r := &p.reps[n]; r.diverges() || r.leadsUnregistered() && r.match < p.trueHW || r.wrongEpochs && rule == "W19" {
+		if r := &p.reps[n]; r.diverges() || p.commitsNothing(r) || r.match < r.unbackedHW && rule == "W22" || r.wrongEpochs && rule == "W19" {
 			return k
 		}
 	}

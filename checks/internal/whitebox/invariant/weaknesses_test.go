@@ -113,6 +113,60 @@ func TestAnUnregisteredLeaderFinishesItsAppendAsAFollower(t *testing.T) {
 	}
 }
 
+// restartsAlone restarts n1, the only member of the ISR. Before it registers, it moves its high watermark over a record that n2 lacks.
+func restartsAlone(proposes bool) *world {
+	w := newWorld(checks.Config{Topics: []checks.Topic{{Name: "t", Replication: 3, MinISR: 1}}})
+	w.replicated(1, 0, 2, 3)
+	w.isr(1, 0, 1)
+	if proposes {
+		w.fact(1, view.ISRProposed{TP: tp, PartitionEpoch: w.pe, Added: []view.AddedReplica{{Broker: 2, End: 1}}})
+	}
+	w.append(0, 1)
+	w.OnKill(w.at, 1)
+	w.reopen(1, false)
+	w.fact(1, view.Weakness{Kind: weakness.UnregisteredLeader, TP: tp, Replica: 1})
+	w.fact(1, view.BecameLeader{TP: tp, PartitionEpoch: w.pe, Start: 2, ISR: []int32{1}, Epochs: []view.EpochStart{{}}})
+	w.advance(1, 0, 2, 1)
+	return w
+}
+
+func TestAnUnregisteredLeaderForgetsItsISRExpansion(t *testing.T) {
+	for proposes, want := range map[bool][]string{true: nil, false: {"W2", "W3"}} {
+		w := restartsAlone(proposes)
+		w.isr(1, 0, 1, 2)
+		w.isr(2, 1, 2)
+		w.lead(2, 1)
+		w.follow(1, 2, 1)
+		if got := w.broken(t); !slices.Equal(got, want) {
+			t.Errorf("an expansion was proposed: %v; broken rules %v, want %v", proposes, got, want)
+		}
+	}
+
+	w := restartsAlone(true) // the request was lost
+	w.isr(1, 1, 1)
+	w.lead(1, 1)
+	if got := w.broken(t); got != nil || w.part().trueHW != 2 {
+		t.Errorf("after its next election: broken rules %v, committed up to %d", got, w.part().trueHW)
+	}
+}
+
+func TestTheFilesOfAnInterruptedTruncationAreNoAppendsOfAnUnregisteredLeader(t *testing.T) {
+	s := newShop(checks.Topic{})
+	replaced, latest := bytestest.Rec{Offset: 0, Key: "k", Value: "a"}, bytestest.Rec{Offset: 1, Key: "k", Value: "b"}
+	s.sell(bytestest.Keyed(0, 1, 0, -1, replaced, latest))
+	s.clean(1, bytestest.Keyed(0, 1, 0, -1, latest))
+	s.fact(1, view.Weakness{Kind: weakness.UnregisteredLeader, TP: tp, Replica: 1})
+	s.isr(2, 1, 2)
+	s.lead(2, 1)
+	s.follow(1, 2, 1)
+	s.truncate(1, view.Truncated{LeaderEpoch: 1, Full: true})
+	s.killAndStart(1)
+	s.fact(1, view.LogOpened{TP: tp, End: 2, Epochs: []view.EpochStart{{}}})
+	if got := s.broken(t); got != nil || len(s.weaknesses) > 0 {
+		t.Errorf("broken rules %v, weaknesses %v", got, s.weaknesses)
+	}
+}
+
 // The leader has overwritten one offset, and its cleaner has removed the record at offset 0.
 func TestAFollowerCopiesOverwrittenRecordsAfterACompactedGap(t *testing.T) {
 	for overwritten, want := range map[int64][]string{1: nil, 2: {"W22"}} {

@@ -14,7 +14,7 @@ const ineligibleReplica = 107
 
 func (c *Checker) onProposed(f *view.ISRProposed) {
 	p := c.part(&f.TP)
-	p.proposedToAdd = f.Added
+	p.proposed = *f
 	for _, added := range f.Added {
 		p.rep(c.node(added.Broker)).withdrawn = false
 	}
@@ -25,7 +25,7 @@ func (c *Checker) onChangeFailed(f *view.ISRChangeFailed) {
 		return
 	}
 	p := c.part(&f.TP)
-	for _, added := range p.proposedToAdd {
+	for _, added := range p.proposed.Added {
 		p.rep(c.node(added.Broker)).withdrawn = true
 	}
 }
