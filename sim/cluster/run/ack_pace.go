@@ -15,10 +15,24 @@ type ackPace struct {
 	since, last clock.Instant // last is the latest acknowledgement
 	responses   int64         // records that are acknowledged at one instant count once
 	atLoss      clock.Duration
+	failed      backlog // the latest one in which a send failed, unless the client has committed since
+}
+
+// backlog is a time in which a client has had open sends without a break, and the mean time between its acknowledgements.
+type backlog struct {
+	since        clock.Instant
+	length, pace clock.Duration
+}
+
+func (p *ackPace) backlogAt(now clock.Instant) backlog {
+	length := now.Sub(p.since)
+	return backlog{p.since, length, length / clock.Duration(max(p.responses, 1))}
 }
 
 func (all ackPaces) onEvent(e *history.Event, healed clock.Instant) {
-	if e.Kind != history.SendInvoked && e.Kind != history.SendDone && e.Kind != history.Lost && e.Kind != history.ClientCrashed {
+	switch e.Kind {
+	case history.SendInvoked, history.SendDone, history.Lost, history.CommitDone, history.TxnEndDone, history.ClientCrashed:
+	default:
 		return
 	}
 	p := all[e.Client]
@@ -38,10 +52,16 @@ func (all ackPaces) onEvent(e *history.Event, healed clock.Instant) {
 		p.open = max(p.open-1, 0)
 		if e.Outcome == history.OK && e.At != p.last {
 			p.last, p.responses = e.At, p.responses+1
+		} else if e.Outcome != history.OK && p.responses > 0 {
+			p.failed = p.backlogAt(e.At)
+		}
+	case history.CommitDone, history.TxnEndDone:
+		if (e.Kind == history.CommitDone || e.Commit) && e.Outcome == history.OK {
+			p.failed = backlog{}
 		}
 	case history.Lost:
 		if p.open > 0 {
-			p.atLoss = e.At.Sub(p.since) / clock.Duration(max(p.responses, 1))
+			p.atLoss = p.backlogAt(e.At).pace
 		}
 	}
 }

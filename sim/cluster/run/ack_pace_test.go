@@ -34,3 +34,42 @@ func TestASlowBrokerIsNoOverload(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyABacklogExcusesOutputsThatTimeOut(t *testing.T) {
+	const healed, id, ms = clock.Instant(30 * clock.Second), int32(world.FirstClientID), clock.Millisecond
+	for name, x := range map[string]struct {
+		begin           clock.Instant
+		perAck, failure clock.Duration
+		plain, commits  bool
+		excused         bool
+	}{
+		"a backlog":              {begin: healed, perAck: 20 * ms, failure: 5100 * ms, excused: true},
+		"a slow broker":          {begin: healed, perAck: 400 * ms, failure: 5100 * ms},
+		"an early abort":         {begin: healed, perAck: 20 * ms, failure: 4000 * ms},
+		"expired outputs":        {begin: healed, perAck: 20 * ms, failure: 8000 * ms, plain: true, excused: true},
+		"no transaction":         {begin: healed, perAck: 20 * ms, failure: 5100 * ms, plain: true},
+		"during the faults":      {perAck: 20 * ms, failure: 5100 * ms},
+		"it has committed since": {begin: healed, perAck: 20 * ms, failure: 5100 * ms, commits: true},
+	} {
+		c := &plan.Client{}
+		c.Role, c.DeliveryMs, c.TxnTimeoutMs = workload.Worker, 8000, 5000
+		if !x.plain {
+			c.Promise, c.TxnID = workload.ExactlyOnce, 1
+		}
+		w := &watch{w: &world.Cluster{Plan: &plan.Plan{Net: plan.Net{Latency: ms}}}, healedAt: healed, paces: ackPaces{}}
+		happens := func(after clock.Duration, kind history.Kind, outcome history.Outcome) {
+			w.paces.onEvent(&history.Event{Kind: kind, Client: id, At: x.begin.Add(after), Outcome: outcome, Commit: x.commits}, healed)
+		}
+		for range 1000 {
+			happens(0, history.SendInvoked, history.OK)
+		}
+		for at := x.perAck; at < x.failure; at += x.perAck {
+			happens(at, history.SendDone, history.OK)
+		}
+		happens(x.failure, history.SendDone, history.Fail)
+		happens(x.failure, history.TxnEndDone, history.OK)
+		if got := w.outputsTimeOut(c, id); got != x.excused {
+			t.Errorf("%s: excused is %v", name, got)
+		}
+	}
+}
