@@ -51,7 +51,15 @@ func (t *lossRules) removal(x *ledger.Removal) Claim {
 			t.Fix = Claim{Wording: "fix-allowed-loss", Proof: why.Proof}
 		}
 	}
+	t.adviseReplicas(r)
 	return why
+}
+
+// adviseReplicas is for a record that the brokers lost in a partition with one replica.
+func (t *timeline) adviseReplicas(r ledger.Record) {
+	if t.Replicas != nil && len(t.Replicas(r.Topic, int32(r.Partition))) == 1 {
+		t.Fix = Claim{Wording: "fix-replicas", Proof: Proof{"record": noteRecord(r)}}
+	}
 }
 
 // allowed returns the note that Kafka allows a loss, which may be nil, and adds it to the timeline.
@@ -104,6 +112,8 @@ func (t *lossRules) reusedOutputOffset() Claim {
 		for _, e := range t.Elections(out.In()) {
 			if old != nil && e.Offset <= out.Offset && old.Send().At <= e.At && e.At <= out.Send().Answered {
 				t.sent(*old).as("of-another-record")
+				t.adviseReplicas(out)
+				t.IsWritten = true
 				return claim(BrokerLoss, Proof{"election": t.add(e.Event()).as("offsets-reused")}).as("output-offset-reused")
 			}
 		}

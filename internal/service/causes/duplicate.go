@@ -85,12 +85,18 @@ func (t *timeline) effects(x *ledger.Duplicate) bool {
 	} else {
 		t.effect(x.First, "first-effect") // after a delivery at the same time
 		last = t.effect(x.Second, "second-effect")
+		if more := xslices.Filter(x.Effects, func(y ledger.Effect) bool {
+			return y.At >= x.Second.At && y.Index != x.Second.Index && y.Index != x.First.Index
+		}); more != nil {
+			t.repeats(ledger.Processed, len(more), more[0].At, more[len(more)-1].At)
+		}
 	}
 	if !t.firstWrong().Wrong {
 		last.wrong(cmp.Or(x.Second.Machine, cmp.Or(x.Rewind.Delivery, &ledger.ClientEvent{}).Machine))
 	}
 	if t.Cause.Code == TwicePerDelivery {
 		t.Cause.Proof["effect"] = last
+		last.Tries = xslices.Count(x.Effects, func(y ledger.Effect) bool { return ledger.Preceding(x.Deliveries, y, nil) == x.Redelivery.Again })
 	}
 	if isSecondLate := t.transactionCommit(x.Second.Record); x.Early.Record == x.Second.Record {
 		return isSecondLate
@@ -177,7 +183,9 @@ func (t *timeline) twice(r ledger.Record, x *ledger.Redelivery, second ledger.Ef
 		t.hitOrCrashed(got.Machine, got.At, again.At)
 		t.removed(got.Machine, got.At, again.At)
 	}
-	if x.Ambiguous && (got != again || x.Work.Machine != second.Machine) || t.Cause.Cites(func(e *Entry) bool { return e.Outcome == ledger.Discarded }) {
+	// Two copies explain two effects, even if one fetch has returned both.
+	isAmbiguous := x.Ambiguous && got.Record.Place() == again.Record.Place() && (got != again || x.Work.Machine != second.Machine)
+	if isAmbiguous || t.Cause.Cites(func(e *Entry) bool { return e.Outcome == ledger.Discarded }) {
 		t.Cause = Claim{}
 	}
 }

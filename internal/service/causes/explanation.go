@@ -22,6 +22,8 @@ type Explanation struct {
 
 	// Only of a lost record:
 	Loss Loss
+	// IsWritten says that the output is in its topic, at an offset that consumers had already passed.
+	IsWritten bool
 	// Waits says that a process owes work on the record. Owes is its machine, or "".
 	Waits bool
 	Owes  string

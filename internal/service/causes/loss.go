@@ -170,6 +170,9 @@ func (t *lossRules) afterDelivery() (Loss, Claim) {
 		}
 		return LostInOutput, t.notRetried(t.attempts, nil)
 	}
+	if why := t.soughtPast(); why.Exists() {
+		return Skipped, why
+	}
 	if r := x.LastRollback(); r != nil && len(t.attempts) == 0 {
 		if t.rollback, t.attempted = t.rolledBack(r, x.Record), true; x.Got != nil && x.WentOnAfter(r) {
 			return GivenUp, t.droppedTransaction()

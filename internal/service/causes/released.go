@@ -121,6 +121,9 @@ func (t *lossRules) describeCommit() {
 	if r.Early {
 		by, later, none = r.At, "later-done", "none-done"
 	}
+	hasOutput := func(y ledger.Record) bool {
+		return slices.ContainsFunc(t.Outputs(y.ID()), func(out ledger.Record) bool { return ledger.Acked(out) && out.Send().End() <= by })
+	}
 	_, isOfResult := first[""]
 	switch i := xslices.LastIndex(covered, func(y ledger.Record) bool { did, has := first[y.ID()]; return has && did.At <= by }); {
 	case r.Aborted != nil:
@@ -129,6 +132,8 @@ func (t *lossRules) describeCommit() {
 		t.release.as("committed")
 	case i >= 0:
 		t.release.with(later, covered[i])
+	case t.attempts.DoneBy(by) || x.FindHandoff() != nil || slices.ContainsFunc(covered, hasOutput): // the loss came after that work
+		t.release.as("committed")
 	default:
 		t.release.saying(none, fmt.Sprint(x.Record.Offset)).Tries = len(covered)
 	}
@@ -217,7 +222,11 @@ func (t *lossRules) notRetried(attempts ledger.Attempts, release *Entry) Claim {
 	} else if last.Via == ledger.BySend {
 		code = SendDropped
 	}
-	return claim(code, Proof{"attempt": t.lastAttempt(attempts, t.x.ID), "release": release})
+	proof := Proof{"attempt": t.lastAttempt(attempts, t.x.ID), "release": release}
+	if t.fetch != nil && t.fetch.Again && t.fetch.At > last.To && t.fetch.Outcome != ledger.Discarded {
+		proof["again"] = t.fetch
+	}
+	return claim(code, proof)
 }
 
 // early is the cause of a loss after a release during the work.

@@ -113,6 +113,9 @@ func (t *timeline) swapped(x *ledger.Reordering, from, to time.Duration) {
 	} else {
 		t.owners(from-time.Minute, to, late)
 	}
+	if t.Cause.Proof["received"] != nil {
+		t.Fix = Claim{Wording: "fix-key-order"}
+	}
 }
 
 // storedTooLate is the cause if two outputs were sent in one order, and stored in the other. done has the entries of both effects.
@@ -168,6 +171,8 @@ func (t *timeline) overtaken(x *ledger.Reordering, done [2]*Entry) Claim {
 		return claim(RetryOvertaken, proof).as("overtook-rollback")
 	case done[0] != nil && done[1] != nil && a.Machine != "" && a.Machine == b.Machine && a.At <= b.At:
 		proof["early"], proof["late"] = done[0], done[1]
+		early, late := x.Got[0], x.Got[1]
+		proof["received"] = noteIf(early != nil && late != nil && ledger.IsBelow(late.Record, early.Record) && late.Index < early.Index)
 		return claim(OutOfOrder, proof)
 	}
 	return Claim{}

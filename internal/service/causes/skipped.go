@@ -68,6 +68,19 @@ func (t *lossRules) skipped() (Loss, Claim) {
 	return Skipped, why
 }
 
+// soughtPast is the cause if Poll went on with a later record in place of one that its client had fetched, and no commit had passed that.
+func (t *lossRules) soughtPast() Claim {
+	got := t.x.Got
+	if got == nil || t.attempted || t.fetch.Outcome != ledger.Discarded || t.Consumption(t.x.Deliveries[0]).Polled {
+		return Claim{}
+	}
+	next := t.NextPoll(got)
+	if next == nil || *next.Offset <= got.Offset || !t.IsSameProcess(got.Machine, got.At, next.At) || t.Last(next.At, ledger.Passes(t.x.Record)) != nil {
+		return Claim{}
+	}
+	return claim(Jump, Proof{"fetch": t.fetch, "next": t.add(*next).named().wrong(got.Machine)}).as("sought-past")
+}
+
 // afterElection explains the skip of a record that got the offset of a lost one.
 func (t *lossRules) afterElection(s *ledger.Skip) (Loss, Claim) {
 	old, e := s.LostTail.ReadUpTo, s.LostTail.Election

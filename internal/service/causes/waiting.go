@@ -11,6 +11,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/internal/service/ledger"
+	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
 
@@ -101,18 +102,27 @@ func (t *lossRules) waiting() Claim {
 	}
 	t.hit(machine, since, r.At)
 	why := claim(Stalled, Proof{"fetch": last, "activity": t.activity(machine)})
+	isOwner := owner != nil && owner.Machine == machine && t.Revocation(machine, owner.At, t.Now) == nil
+	leavesOut := isOwner && t.Tap.LeavesOut(machine, r.In(), t.Now-ledger.LongIdle)
+	isRetrying := len(t.attempts) > 0 && !isNewOwner && t.attempts.Last().From > t.Now-ledger.LongIdle
 	switch silent := t.silentProducer(machine, t.Now-ledger.LongIdle); {
 	case silent.Exists():
 		return t.afterTrouble(machine, t.Now, claim(SilentProducer, why.Proof).as("silent-and-waiting").before(silent))
+	case isOwner && !isNewOwner && !isRetrying && t.hasPaused(machine, leavesOut):
+		why.Code, why.Wording = NotFetching, "paused"
+		why.Proof["owner"], why.Proof["attempt"] = t.add(owner.As(ledger.Assigned)), t.rollback
+		if len(t.attempts) > 0 {
+			why.Proof["attempt"] = t.lastAttempt(t.attempts, t.x.ID)
+		}
 	case len(t.attempts) > 0 && !isNewOwner:
 		why.Wording, why.Proof["attempt"] = "stalled-after-attempt", t.lastAttempt(t.attempts, t.x.ID) // a library may fail further ones without a request
-		if t.attempts.Last().From > t.Now-ledger.LongIdle {
+		if isRetrying {
 			t.firstTrouble(machine, since)
 			return claim(Retrying, why.Proof)
 		}
 	case t.rollback != nil && !isNewOwner:
 		why.Wording, why.Proof["attempt"] = "stalled-after-attempt", t.rollback
-	case t.Tap.LeavesOut(machine, r.In(), t.Now-ledger.LongIdle) && owner != nil && owner.Machine == machine && t.Revocation(machine, owner.At, t.Now) == nil:
+	case leavesOut:
 		why.Code, why.Wording = NotFetching, "partition-left-out"
 		why.Proof["owner"] = t.add(owner.As(ledger.Assigned))
 	case isNewOwner:
@@ -122,6 +132,14 @@ func (t *lossRules) waiting() Claim {
 		why.Proof["other"] = note(ledger.SendOf(*other))
 	}
 	return t.afterTrouble(machine, since, why)
+}
+
+// hasPaused reports whether the application on a machine still polls, and has stopped its client from fetching the record's partition.
+// leavesOut says that it fetches others. A client that gets errors, or is cut off, may be unable to fetch.
+func (t *lossRules) hasPaused(machine string, leavesOut bool) bool {
+	idle, probe := t.Now-ledger.LongIdle, timeline{Partition: t.Partition}
+	isHindered := probe.lastError(machine, idle) != nil || slices.ContainsFunc(t.Spans, func(s ledger.Span) bool { return s.To > idle })
+	return !isHindered && t.KeepsPolling(machine, t.x.Got.At) && (leavesOut || max(t.Tap.UseOf(machine).Latest[kmsg.Fetch], t.LastProgress(machine)) < idle)
 }
 
 // exits is the cause for the crashes of a machine.
@@ -205,8 +223,8 @@ func (t *timeline) activity(machine string) *Entry {
 	return e
 }
 
-// Waiting returns those of some missing records that the group can still process: they are in the log, it has not committed past
-// them, and it has finished no later one. It returns nil if the run cannot show that, as without a group or behind another service.
+// Waiting returns those of some missing records that the group can still process: they are in the log, it has neither committed nor
+// jumped past them, and it has finished no later one. It returns nil if the run cannot show that, as without a group or behind another service.
 func Waiting(x *ledger.Loss, loss Loss, missing ledger.Records) ledger.Records {
 	topic := x.Input.Topic
 	if x.Group == "" || x.Record.Topic != topic || x.IsShared() || len(x.Deletions) > 0 {
@@ -218,8 +236,16 @@ func Waiting(x *ledger.Loss, loss Loss, missing ledger.Records) ledger.Records {
 			reached[r.Partition] = max(reached[r.Partition], r.Offset)
 		}
 	}
+	members, positions := map[string]bool{}, map[wiretap.Partition]int64{}
+	for _, e := range x.EventsOf(history.Assigned, history.Positioned) {
+		if e.Kind == history.Assigned && e.Group == x.Group {
+			members[e.Machine] = true
+		} else if e.Kind == history.Positioned && members[e.Machine] {
+			positions[e.In] = e.Offset
+		}
+	}
 	return xslices.Filter(missing, func(r ledger.Record) bool {
-		if r.Topic != topic || r.Offset < reached[r.Partition] || r.Place() == x.Input.Place() && loss != StillWaiting {
+		if r.Topic != topic || r.Offset < max(reached[r.Partition], positions[r.In()]) || r.Place() == x.Input.Place() && loss != StillWaiting {
 			return false
 		}
 		mayBeGone := func(l checks.Loss) bool { return l.Name == fmt.Sprintf("%s-%d", r.Topic, r.Partition) }

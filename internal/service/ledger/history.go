@@ -194,6 +194,23 @@ func (h *History) Polled(machine string, r Record, at time.Duration) {
 	h.polls[machine] = append(own, offsetRange{at, r.In(), r.Offset, r.Offset})
 }
 
+// NextPoll returns the first record of its partition that Poll returned to the machine of a delivery from then on, or nil.
+func (h *History) NextPoll(got *ClientEvent) *Event {
+	x := xslices.Find(h.polls[got.Machine], func(x *offsetRange) bool { return x.at >= got.At && x.in == got.In })
+	if x == nil {
+		return nil
+	}
+	return new(Event{At: x.at, Kind: Consumed, Machine: got.Machine, Polled: true}.On(Record{Topic: x.in.Topic, Partition: x.in.Number, Offset: x.first}))
+}
+
+// KeepsPolling reports whether the application on a machine has gone on calling Poll since a time. Simulated clients, librdkafka and
+// the Java client would have left their group otherwise (max.poll.interval.ms). Other libraries stay members while their caller hangs.
+func (l *Ledger) KeepsPolling(machine string, since time.Duration) bool {
+	use := l.Tap.UseOf(machine)
+	wouldLeave := len(l.polls[machine]) > 0 || service.Librdkafka.MatchString(use.Library) || use.Library == "apache-kafka-java"
+	return wouldLeave && use.Rebalance > 0 && use.Member > max(l.Now-LongIdle, since+use.Rebalance+LongIdle)
+}
+
 // StoredLate returns when a leader stored a record. It returns 0 if that was right after the send, or is not known.
 func (h *History) StoredLate(r Record) time.Duration {
 	const noticeable = 100 * time.Millisecond

@@ -16,13 +16,14 @@ import (
 type Ledger struct {
 	*History
 	Sources
-	Now     time.Duration
-	Faults  Faults
-	Allowed []checks.Loss // the losses that Kafka allows
-	Running func(machine string) bool
-	Inputs  Records  // of the check
-	Sends   Records  // every attempt to send a record, of all topics
-	Effects []Effect // see Attribute
+	Now      time.Duration
+	Faults   Faults
+	Allowed  []checks.Loss // the losses that Kafka allows
+	Running  func(machine string) bool
+	Replicas func(topic string, partition int32) []string // nil without a cluster
+	Inputs   Records                                      // of the check
+	Sends    Records                                      // every attempt to send a record, of all topics
+	Effects  []Effect                                     // see Attribute
 	// Partial says that the lost record has some of its outputs. IsEarlier, which may be nil, recognizes the attempts at those.
 	Partial   bool
 	IsEarlier func(id, content string) bool

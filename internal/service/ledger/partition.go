@@ -143,8 +143,8 @@ func (p *Partition) Lookups(began *ClientEvent) (committed, end *ClientEvent) {
 }
 
 // OutOfRange returns the series of OFFSET_OUT_OF_RANGE errors that a machine got shortly before another of its events, or nil.
-func (p *Partition) OutOfRange(next *ClientEvent) *wiretap.ErrorSeries {
-	return xslices.Find(p.Tap.Errors(), func(e *wiretap.ErrorSeries) bool {
+func (h *History) OutOfRange(next *ClientEvent) *wiretap.ErrorSeries {
+	return xslices.Find(h.Tap.Errors(), func(e *wiretap.ErrorSeries) bool {
 		return e.Machine == next.Machine && e.Code == kerr.OffsetOutOfRange.Code && e.Within(next.At-Recently, next.At)
 	})
 }

@@ -5,6 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"trial/internal/xslices"
 )
 
@@ -136,16 +139,21 @@ func TestAHandoverRepeatsRecordsAvoidablyOnlyIfTheyCouldBeCommitted(t *testing.T
 		resume  int64
 		want    Code
 	}{
-		"a rebalance":         {[]int64{1, 2}, func(s *scene, _ *oneStop) { idle(s); s.leave("app-1") }, 1, NoHandoverCommit},
-		"a shutdown":          {[]int64{1, 2}, func(s *scene, d *oneStop) { d.at = s.now; s.leave("app-1") }, 1, NoHandoverCommit},
-		"no signal handler":   {[]int64{1, 2}, func(s *scene, d *oneStop) { idle(s); d.at = s.now }, 1, NoHandoverCommit},
-		"a quarter hour":      {[]int64{1, 2}, func(s *scene, _ *oneStop) { s.now += LongestPace }, 1, NeverCommitted},
-		"a kill":              {[]int64{1, 2}, func(s *scene, _ *oneStop) { idle(s) }, 1, ""},
-		"a fault":             {[]int64{1, 2}, func(s *scene, d *oneStop) { idle(s); s.leave("app-1"); d.hinders = true }, 1, ""},
-		"a rejected commit":   {[]int64{1, 2}, func(s *scene, _ *oneStop) { idle(s); s.commit("app-1", 3, 27); s.leave("app-1") }, 1, ""},
-		"an unfinished one":   {[]int64{2}, func(s *scene, _ *oneStop) { idle(s); s.leave("app-1") }, 1, ""},
-		"it may still work":   {[]int64{1}, func(s *scene, d *oneStop) { d.at = s.now; s.leave("app-1") }, 1, ""},
-		"offsets in a store":  {[]int64{1, 2}, func(s *scene, _ *oneStop) { idle(s); s.leave("app-1") }, 2, ""},
+		"a rebalance":        {[]int64{1, 2}, func(s *scene, _ *oneStop) { idle(s); s.leave("app-1") }, 1, NoHandoverCommit},
+		"a shutdown":         {[]int64{1, 2}, func(s *scene, d *oneStop) { d.at = s.now; s.leave("app-1") }, 1, NoHandoverCommit},
+		"no signal handler":  {[]int64{1, 2}, func(s *scene, d *oneStop) { idle(s); d.at = s.now }, 1, NoHandoverCommit},
+		"a quarter hour":     {[]int64{1, 2}, func(s *scene, _ *oneStop) { s.now += LongestPace }, 1, NeverCommitted},
+		"a kill":             {[]int64{1, 2}, func(s *scene, _ *oneStop) { idle(s) }, 1, ""},
+		"a fault":            {[]int64{1, 2}, func(s *scene, d *oneStop) { idle(s); s.leave("app-1"); d.hinders = true }, 1, ""},
+		"a rejected commit":  {[]int64{1, 2}, func(s *scene, _ *oneStop) { idle(s); s.commit("app-1", 3, 27); s.leave("app-1") }, 1, ""},
+		"an unfinished one":  {[]int64{2}, func(s *scene, _ *oneStop) { idle(s); s.leave("app-1") }, 1, ""},
+		"it may still work":  {[]int64{1}, func(s *scene, d *oneStop) { d.at = s.now; s.leave("app-1") }, 1, ""},
+		"offsets in a store": {[]int64{1, 2}, func(s *scene, _ *oneStop) { idle(s); s.leave("app-1") }, 2, ""},
+		"an offset reset": {[]int64{1, 2}, func(s *scene, _ *oneStop) {
+			idle(s)
+			s.leave("app-1")
+			s.fetchWith("app-2", 9, kmsg.FetchResponseTopicPartition{ErrorCode: kerr.OffsetOutOfRange.Code})
+		}, 1, ""},
 		"a deliberate rewind": {[]int64{1, 2}, func(s *scene, _ *oneStop) { s.commit("app-1", 3, 0); s.commit("app-1", 1, 0); s.leave("app-1") }, 1, ""},
 	} {
 		s, d := newScene(t, "a", "b", "c"), &oneStop{}

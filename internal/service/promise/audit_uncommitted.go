@@ -36,7 +36,7 @@ func (f *surplusFinder) uncommitted(id string, first, again *hold, work []timedW
 	// A commit stops at the first unfinished record, so only the finished ones before that count.
 	previous := f.latest[worker{again.machine, again.In()}]
 	isNext := f.avoidable[previous] || (previous == nil || previous.got <= resumed.At) && (told != nil || f.resumesAtStart(again, resumed))
-	if !isNext {
+	if !isNext || f.w.OutOfRange(resumed) != nil { // after that error, auto.offset.reset chooses the position whatever was committed
 		return
 	}
 	x := surplus{Suspicion: Suspicion{Service: service, At: again.got, Committer: first.machine}}

@@ -36,7 +36,7 @@ func (b *Check) countHeadline(f *Failure, waiting Records) string {
 	if len(b.violating) > 1 {
 		separator = ". For example, "
 	}
-	return b.Title + ": " + outcome + separator + b.example() + b.hints()
+	return b.Title + ": " + outcome + separator + b.example(f) + b.hints()
 }
 
 // share returns "1 record" or "3 of 44 records", followed by the verb for that number.
@@ -52,11 +52,13 @@ func (b *Check) share(n int, one, many string) string {
 }
 
 // example says what is wrong with the first record.
-func (b *Check) example() string {
+func (b *Check) example(f *Failure) string {
 	r, late := spelledOut(b.record), OutageWords(b.Late)
 	switch t := b.tallies[b.record.ID()]; {
 	case b.lacksPart():
 		return fmt.Sprintf("%s has only %d of its %d outputs in %s%s", r, len(t.groups), t.need, b.Name, late)
+	case f.why.IsWritten:
+		return "the output of " + r + " did not reach a consumer of " + b.Output + late
 	case b.symptom == Lost && b.Output != "":
 		return r + " is not in " + b.Output + late
 	case b.symptom == Lost:

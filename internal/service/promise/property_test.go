@@ -127,6 +127,7 @@ func (p *play) work(who string, n int64) {
 		p.note(p.now, n, "processed %s( again)?$", who)
 	}
 	p.note(p.now, anyRecord, "processed %s %s", who, id)
+	p.note(p.now, n, "repeats processed")
 }
 
 // absence matches the events about what has not happened. They stand at the time of an event.

@@ -209,7 +209,7 @@ func TestAWrongOrderNamesTheRecordThatCameTooEarly(t *testing.T) {
 	}
 	b.Sent = s.w.Sent
 	f := s.explain(b)
-	tells(t, f, "in-0@1 came before in-0@0", "processed app-1 in-0@1", "processed app-1 in-0@0", noFix)
+	tells(t, f, "in-0@1 came before in-0@0", "processed app-1 in-0@1", "processed app-1 in-0@0", "single worker")
 }
 
 func TestAWrongResultNamesTheServiceThatHasFallenSilent(t *testing.T) {

@@ -87,7 +87,7 @@ func (w *Witness) fact(at clock.Instant, node string, f engine.Fact) {
 func (w *Witness) ledger(s ledger.Sources) *ledger.Ledger {
 	l := &ledger.Ledger{History: &w.History, Sources: s}
 	if w.Stage != nil {
-		l.Now, l.Allowed, l.Running = time.Duration(w.Stage.Now()), w.Stage.AllowedLosses(), w.Stage.Up
+		l.Now, l.Allowed, l.Running, l.Replicas = time.Duration(w.Stage.Now()), w.Stage.AllowedLosses(), w.Stage.Up, w.Stage.Replicas
 	}
 	return l
 }

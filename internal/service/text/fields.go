@@ -85,6 +85,8 @@ func field(e *causes.Entry, name string) string {
 		return either(e.Tries > 0, fmt.Sprint(e.Tries), "")
 	case "times":
 		return phrase.Count(e.Tries, "time")
+	case "often":
+		return either(e.Tries > 2, phrase.Count(e.Tries, "time"), "twice")
 	case "records":
 		return phrase.Count(e.Count, "other record")
 	case "part":

@@ -274,6 +274,7 @@ func repeatsLine(e *causes.Entry) string {
 	return map[ledger.Kind]string{
 		ledger.Produced:  either(e.Wording == "requeued", "it was requeued "+more("time"), more("attempt")+" followed") + until,
 		ledger.Consumed:  "it was delivered " + more("time") + until,
+		ledger.Processed: more("side effect") + " followed" + until,
 		ledger.Called:    more("call") + " failed" + until,
 		ledger.Statement: more("statement") + " mentioned " + e.Word + until,
 		ledger.Exited:    "it had been killed there " + more("time"),

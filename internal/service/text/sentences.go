@@ -27,7 +27,7 @@ func Sentence(c causes.Claim) string {
 }
 
 const (
-	notRetried = "{attempt.attempt} and was not retried[, but {release.who} {release.released} anyway]"
+	notRetried = "{attempt.attempt} and was not retried[, not even after the redelivery at {again.at}][, but {release.who} {release.released} anyway]"
 	stalling   = "[; its last send, for another record at {other.at}, {other.result}]; {activity.activity}"
 	evicted    = "{eviction.machine} was evicted from group {eviction.group}, because {eviction.timeout}"
 	inFlight   = "whether {holder.who} was still working on it at the {release.release}, "
@@ -54,7 +54,7 @@ var codeSentences = map[causes.Code]string{
 	causes.ShareRejected:    "{end.machine} rejected the record, so the group does not deliver it again",
 	causes.ShareLimit:       "the group archived it, because delivery {end.count} was the last one (share.delivery.count.limit)",
 	causes.EarlyCommit: "[{shutdown}while shutting down, ]{release.who} {release.early}[, and {end.ended}][{rerun}. In a rerun without that fault, the record is processed]" +
-		"[. The {release.release} also came too early for {others.records}]",
+		"[. In this run, {release.release}s also came too early for {others.records}]",
 	causes.CommitBeforeAck: "{release.who} {release.released} without waiting for the output's ack; {attempt.attempt} and was not retried",
 	causes.NoOutput:        "{then}, and kept running",
 	causes.CommitThenStall: "{then}; it is still running, but processed no later record of the partition either",
@@ -92,7 +92,7 @@ var codeSentences = map[causes.Code]string{
 	causes.TwoCopies:         "the log has the record twice, as {fetch.place} and {again.place}, and each copy was processed",
 	causes.RetryStored:       "{send.machine} retried its send, and the broker did not recognise the retry",
 	causes.NoIdempotence:     "{send.machine}'s first send was stored but {send.result}; the retry was stored too, because the producer is not idempotent",
-	causes.TwicePerDelivery:  "{fetch.machine} fetched the record once, but processed it twice[, after a {failure.noun} for {failure.other} {failure.result}]",
+	causes.TwicePerDelivery:  "{fetch.machine} fetched the record once, but processed it {effect.often}[, after a {failure.noun} for {failure.other} {failure.result}]",
 	causes.SeparateGroups:    "{fetch.machine} and {again.machine} both consumed the record, because they are not in the same consumer group",
 	causes.LostPosition:      "the brokers lost the records of {election.partition} from offset {election.offset} on, which left the group's position beyond the end of the log",
 	causes.LowCommit:         "{commit.machine} commits the offset of the record that it just processed, but a committed offset names the next record to read",
@@ -100,7 +100,7 @@ var codeSentences = map[causes.Code]string{
 	causes.ReadUncommitted:   "{fetch.machine} read {fetch.place} from {fetch.transaction}",
 	causes.Uncommitted:       "no member had committed offset {again.next} yet[; a fault had hit the group's coordinator, {coordinator.machine}]",
 	causes.Revoked:           "{revoked.machine} gave up the partition without committing offset {again.next}",
-	causes.Evicted:           evicted + ". Offset {again.next} was not committed by then, so the record was redelivered and processed twice",
+	causes.Evicted:           evicted + ". Offset {again.next} was not committed by then, so the record was redelivered and processed again",
 	causes.Rewound:           "{start.machine} went back to offset {start.offset} without asking a group for the offset",
 	causes.CommitRejected:    "{commit}the offset commit was rejected",
 	causes.CommitUnanswered:  "{commit}the offset commit got no response",
@@ -113,7 +113,7 @@ var codeSentences = map[causes.Code]string{
 	causes.ShareRedelivery:   "{end.share-end}",
 
 	causes.RetryOvertaken:  "{other.place} overtook the retry of {retried.place}, after a {failure.noun} for {retried.place} {failure.result}",
-	causes.OutOfOrder:      "{early.machine} processed {other.place} before {retried.place}",
+	causes.OutOfOrder:      "{early.machine} processed {other.place} before {retried.place}[{received}, although it had received them in the right order, and Trial saw no failed attempt]",
 	causes.LateWork:        "[" + evicted + ". ]{effect.machine} processed {effect.place}, although it had lost the partition to {owner.machine}",
 	causes.StoredLate:      "{sent.machine} sent its output for {sent.place} at {sent.at}, but the broker stored it only at {stored.at}, after a newer output",
 	causes.SwappedUpstream: "the order was already wrong in topic {early.topic}: {early.place} is for {early.other}, and {late.place} for {late.other}",
@@ -150,6 +150,7 @@ var wordings = map[string]string{
 	"reset-after-loss":      "{then}, so {start.machine} started at the end of the partition (auto.offset.reset=latest)",
 	"jumped-out-of-range":   "{start.machine} jumped to the end of the partition after a fetch returned OFFSET_OUT_OF_RANGE, as auto.offset.reset=latest does",
 	"jumped-despite-offset": "{start.machine} jumped to the end of the partition, although group {lookup.group} had committed offset {lookup.offset}",
+	"sought-past":           "{next.machine} moved its position past the record, as a seek does: Poll never returned {fetch.place}, and went on with {next.place}",
 	"share-reset":           "share group {start.group} started past the record, because no start offset was stored (share.auto.offset.reset)",
 	"no-send":               "{release.who} {release.released} without sending the missing output",
 	"no-side-effect":        "{release.who} {release.released} without attempting its side effect",
@@ -160,6 +161,7 @@ var wordings = map[string]string{
 		"After the restart it queried that database, skipped the work, and {release.released}",
 
 	"partition-left-out":    "{owner.machine} owns partition {owner.partition}, but no longer fetches it, as after a pause without a resume. It still fetches other partitions",
+	"paused":                "{owner.machine} owns partition {owner.partition} and keeps polling, but no longer fetches it, as after a pause without a resume[; before that, {attempt.attempt}]",
 	"stalled-after-attempt": "{fetch.machine} stalled on the record: {attempt.attempt}; {activity.activity}",
 	"after-error":           "{error.machine} made no progress after it got {error.error} for {error.api}. {then}",
 	"retries-in-code":       "{fetch.machine} keeps retrying one record, and fails with the same error each time",
@@ -170,7 +172,7 @@ var wordings = map[string]string{
 	"exits-before-commit":   "{exit.machine} exits before it commits the record: {exit.error}",
 	"seeks-back":            "{fetch.machine} seeks back to the record each time",
 
-	"processed-again":      "the record was redelivered and processed twice: {then}",
+	"processed-again":      "the record was redelivered and processed again: {then}",
 	"delivered-again":      "the record was redelivered: {then}",
 	"read-again":           "{then}, so the group read the record again",
 	"transaction-was-open": "{start.machine} started while {commit.machine}'s transaction was open",
@@ -202,6 +204,7 @@ var advice = map[string]string{
 	"fix-acks":           "set acks=all on the producer",
 	"fix-flush":          "every replica lost power before it had flushed the record; to survive that, set flush.messages=1 on the topic",
 	"fix-allowed-loss":   "{allowed.allowed-advice}, or set flush.messages=1 on the topic",
+	"fix-replicas":       "topic {record.topic} has only one replica; give it three, and set min.insync.replicas=2",
 	"fix-truncation":     "use a client that detects log truncation (KIP-320)",
 	"fix-earliest":       "set auto.offset.reset=earliest",
 	"fix-share-earliest": StartEarliest,
@@ -212,7 +215,7 @@ var advice = map[string]string{
 	"fix-own-key":        "give each record its own Idempotency-Key",
 	"fix-dead-letters":   "process {record.place}, or give the group a dead-letter topic (errors.deadletterqueue.topic.name)",
 
-	"fix-deduplicate":          "make the side effect idempotent, for example by deduplicating on the record's id[; {successor.machine} had processed {record.place} in the meantime]",
+	"fix-deduplicate":          "make the side effect idempotent, for example by deduplicating on the record's id in a durable store[; {successor.machine} had processed {record.place} in the meantime]",
 	"fix-any-key":              "send the same Idempotency-Key with every call for a record; the calls for {record.place} had none",
 	"fix-same-key":             "send the same Idempotency-Key with every call for a record; the calls for {record.place} had different keys",
 	"fix-idempotence":          "set enable.idempotence=true",
@@ -230,12 +233,13 @@ var advice = map[string]string{
 	"fix-stable-offsets":       "use a client that fetches stable offsets, so that it waits for open transactions (KIP-447)",
 	"fix-member-id":            "send the member id with transactional offsets, so that the group fences a former owner (KIP-447)",
 
+	"fix-key-order":      "finish each record before the next one with its key, for example by giving each key to a single worker",
 	"fix-consumer-group": "use a consumer group",
 	"fix-versions": "[{several}stop processing a partition's records when it is revoked or lost. A write that is under way can still come late, so also ]" +
 		"[{plain}write the output and the offsets in one transaction, which fences a former owner; or ]put the input's offset in each output as a version, and let readers ignore older versions",
 
 	"fix-limit-retries":   "limit the retries, and then send the record to a dead-letter topic",
-	"fix-shorter-batches": "finish each batch within that timeout: lower max.poll.records, or raise the timeout",
+	"fix-shorter-batches": "finish each batch within that timeout: poll fewer records at once (max.poll.records), or raise the timeout",
 	"fix-rejoin":          "rejoin the group, or exit so that the instance is restarted",
 	"fix-new-producer":    "after an error that the producer does not recover from, create a new producer or exit",
 }
