@@ -17,7 +17,7 @@ const (
 	ResetToLatest    Code = "reset-to-latest"           // the group had no offset, and the consumer started at the end
 	LookupFailed     Code = "offset-fetch-failed"       // the client reset its position after an error; it can also cause a duplicate
 	JumpToEnd        Code = "jumped-to-end"             // the consumer moved to the end for another reason
-	Jump             Code = "jumped-ahead"              // it started at an offset that came from neither the group nor the log end
+	Jump             Code = "jumped-ahead"              // it moved to an offset that came from neither the group nor the log end
 	RestartedPast    Code = "restarted-past-record"     // the same, after its process had received the record and stopped
 	CommittedUnread  Code = "committed-unread"          // a commit passed a record that no member had received
 	OtherMember      Code = "commit-by-other-member"    // the commit came from a member that did not own the partition
@@ -47,7 +47,7 @@ const (
 	NoConsumer      Code = "no-consumer"             // no consumer was assigned the partition, or fetched from it
 	Exits           Code = "process-exits"           // the process exits without a fault
 	Down            Code = "instance-down"           // the partition's last owner is not running
-	NotFetching     Code = "not-fetching"            // the owner never fetched the record, or leaves the partition out of its fetches
+	NotFetching     Code = "not-fetching"            // the owner never fetched the record, or no longer fetches its partition
 	Retrying        Code = "still-retrying"          // the service still attempts the output
 	Stalled         Code = "stalled"                 // it received the record, and attempts nothing now
 	ThreadExited    Code = "thread-exited"           // a thread printed an error and exited, and no record was processed after that

@@ -62,9 +62,10 @@ type advance struct {
 	input   time.Duration // when the machine last got any record
 }
 
-// groups reads the commits of each group.
-func (a Audit) groups() []*groupCommits {
-	events := a.Witness.EventsOf(history.Delivered, history.CommitInvoked, history.Assigned, history.Revoked, history.Lost).Where(func(e *ledger.ClientEvent) bool { return !e.Shared })
+// groups reads the commits and assignments of each group, and its events of some more kinds.
+func (a Audit) groups(more ...history.Kind) []*groupCommits {
+	all := a.Witness.EventsOf(append(more, history.CommitInvoked, history.Assigned, history.Revoked, history.Lost)...)
+	events := all.Where(func(e *ledger.ClientEvent) bool { return !e.Shared })
 	var names []string
 	members := map[[2]string]bool{}
 	for _, e := range events {

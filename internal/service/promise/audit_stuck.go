@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/checks/history"
 	"trial/internal/phrase"
 	"trial/internal/service/ledger"
 	"trial/internal/xslices"
@@ -45,7 +46,7 @@ type behind struct {
 // firstBehind returns the first overdue partition, or nil. A group that may commit by count must be behind by more than some batches.
 func (a Audit) firstBehind(w CommitWait, since time.Duration, batches int) *behind {
 	d, now := a.Disturbances(), w.Now()
-	for _, g := range a.groups() {
+	for _, g := range a.groups(history.Delivered) {
 		p, known := g.pattern(d)
 		needsCommits := w.NeedsCommits != nil && w.NeedsCommits(g.name)
 		if !known && !needsCommits { // it may keep its offsets elsewhere
