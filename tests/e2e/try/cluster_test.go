@@ -138,6 +138,15 @@ func TestAFailedRestartIsReportedWithTheFileAndTheError(t *testing.T) {
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, explained)
 }
 
+// No client of linearizable calls this store, so it is under test only because it is a cluster. The scenario must also strike before the
+// kernel writes the snapshot back, however long a cluster gets to settle.
+func TestAClusterMustSyncItsFirstFilesDespiteDependsOn(t *testing.T) {
+	t.Parallel()
+	needed := strings.Replace(withRows, "load:", "  watcher: {command: STORE watcher, replicas: 1, depends_on: [store]}\nload:", 1)
+	code, output := tryStore(t, needed, "unsynced-snapshot", "--situations=store: power failure of all instances")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, `broken: {events: [{text: '~data/snapshot\.0'}]}`)
+}
+
 func TestEachChecksEveryInstanceSeparately(t *testing.T) {
 	t.Parallel()
 	const isolation = "--faults=1s cut store-3 | store-1, store-2 for 5s"
