@@ -2,6 +2,7 @@ package supervisor
 
 import (
 	"cmp"
+	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -19,12 +20,15 @@ import (
 // A nil *FixedPaths changes no path.
 type FixedPaths struct {
 	moved   []Mount // the longest Source first
-	parents []Mount // of the project, the nearest first
+	mirrors []Mount // show the entries of a folder that stays: the parents of the project, the nearest first, and the home directory
+	home    string  // the value of HOME that becomes fixedHome
 	links   []Mount // further spellings of paths in moved folders
 }
 
 // fixedRoot has all fixed paths. Static file servers refuse a path with a leading dot in any part.
 const fixedRoot = "/_trial"
+
+const fixedHome = fixedRoot + "/home"
 
 // fixedParents is the number of parents of the project. A deeper checkout gets a multiple of it, and so another path.
 const fixedParents = 8
@@ -39,7 +43,7 @@ func NewFixedPaths(project string) *FixedPaths {
 	p := &FixedPaths{moved: []Mount{{project, at + "/_project"}}}
 	for dir := project; dir != "/"; at = path.Dir(at) {
 		dir = path.Dir(dir)
-		p.parents = append(p.parents, Mount{dir, at})
+		p.mirrors = append(p.mirrors, Mount{dir, at})
 	}
 	return p
 }
@@ -53,6 +57,14 @@ func (p *FixedPaths) AddFolder(dir, name string) {
 	p.moved = append(p.moved, Mount{real, path.Join(fixedRoot, name)})
 	slices.SortStableFunc(p.moved, func(a, b Mount) int { return cmp.Compare(len(b.Source), len(a.Source)) })
 	p.AddSpelling(dir)
+}
+
+// AddHome gives the variable HOME a fixed value, if it names a directory outside the project.
+func (p *FixedPaths) AddHome(dir string) {
+	real, err := filepath.EvalSymlinks(dir)
+	if info, _ := os.Stat(real); err == nil && path.IsAbs(dir) && info != nil && info.IsDir() && p.Fixed(real) == real {
+		p.home, p.mirrors = dir, append(p.mirrors, Mount{path.Clean(dir), fixedHome})
+	}
 }
 
 // AddSpelling lets a path that leads through links to a moved folder be replaced, too.
@@ -82,6 +94,8 @@ var searchPath = regexp.MustCompile(`^(PWD|VIRTUAL_ENV|(PYTHON|NODE_|CLASS|LD_LI
 func (p *FixedPaths) fixedText(text string) string {
 	if p == nil {
 		return text
+	} else if p.home != "" && text == "HOME="+p.home {
+		return "HOME=" + fixedHome
 	}
 	isWhole := func(before, after string) bool {
 		return (before == "" || strings.Contains(" \t\n=:,;\"'@(", before[len(before)-1:])) && (after == "" || strings.Contains("/:\"\n", after[:1]))
@@ -102,7 +116,7 @@ func (p *FixedPaths) Real(text string) string {
 		return text
 	}
 	isWhole := func(_, after string) bool { return !continuesName.MatchString(after) }
-	for _, m := range slices.Concat(p.moved, p.parents) {
+	for _, m := range slices.Concat(p.moved, p.mirrors) {
 		if m.Source == "/" {
 			text = strings.ReplaceAll(text, m.Target+"/", "/")
 		}

@@ -107,7 +107,7 @@ func (m *Machine) moveToFixedPaths() {
 		dir.parent.put(dir.name, link)
 		m.directory(path.Dir(x.Target)).put(path.Base(x.Target), dir)
 	}
-	for _, x := range p.parents {
+	for _, x := range p.mirrors {
 		m.directory(x.Target).standsFor = m.directory(x.Source)
 	}
 }

@@ -32,13 +32,16 @@ var unfitFlag = regexp.MustCompile(`(?:^|\s)-?(-overlay|-cover(?:pkg|mode)|-(?:c
 var moduleLine = regexp.MustCompile(`(?m)^\s*module[\s("]+([\w.~+-]+(?:/[\w.~+-]+)*)`)
 
 // Build returns the path of the watched program. plain is the result of p.Build. An error says why the code cannot be watched.
-func Build(ctx context.Context, p gobuild.Package, plain string, code *program.CodeSetting) (string, error) {
-	folder := fmt.Sprintf("watched-%.4x", sha256.Sum256(fmt.Appendf(nil, "%q", code.Patterns)))
+//
+// seenAt returns the path at which the program will find a file of the host. The watched files are compiled under those paths, so the
+// program is the same in every checkout. Unlike with -trimpath, it can still open the files that runtime.Caller names.
+func Build(ctx context.Context, p gobuild.Package, plain string, code *program.CodeSetting, seenAt func(string) string) (string, error) {
+	folder := fmt.Sprintf("watched-%.4x", sha256.Sum256(fmt.Appendf(nil, "%q %q", code.Patterns, seenAt(p.Dir))))
 	watched := filepath.Join(filepath.Dir(plain), folder, filepath.Base(plain))
 	if was, _ := os.ReadFile(watched + ".stamp"); string(was) == stamp(plain, watched) {
 		return watched, nil
 	}
-	files, err := overlay(ctx, p, code)
+	files, err := overlay(ctx, p, code, seenAt)
 	if err != nil {
 		return "", err
 	}
@@ -79,7 +82,7 @@ func stamp(plain, watched string) (text string) {
 }
 
 // overlay returns the files that the compiler gets beside or in place of the user's, by their paths.
-func overlay(ctx context.Context, p gobuild.Package, code *program.CodeSetting) (map[string][]byte, error) {
+func overlay(ctx context.Context, p gobuild.Package, code *program.CodeSetting, seenAt func(string) string) (map[string][]byte, error) {
 	settings, err := p.Settings(ctx, "GOMOD", "GOFLAGS")
 	if err != nil {
 		return nil, err
@@ -106,6 +109,7 @@ func overlay(ctx context.Context, p gobuild.Package, code *program.CodeSetting) 
 		return nil, withVersions(ctx, p, err)
 	}
 	for _, s := range sources {
+		s.compiledAs = seenAt(s.path)
 		files[s.path] = sites.rewrite(s)
 	}
 	if len(sites.flags) == 0 {

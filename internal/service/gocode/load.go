@@ -69,6 +69,7 @@ func (p listed) trimmedDir() string {
 // source is a file of the user.
 type source struct {
 	path, trimmed string
+	compiledAs    string // the path that stacks have without -trimpath
 	text          []byte
 	tree          *ast.File
 	lines         *token.File

@@ -48,6 +48,9 @@ func (t *table) rewrite(s *source) (text []byte) {
 			r.define(functionName(f), f, f.Type, f.Body)
 		}
 	}
+	if at := s.tree.Name.End(); s.compiledAs != s.path {
+		r.insert(at, "/*line %s:%d:1*/", s.compiledAs, s.lines.Line(at))
+	}
 	if len(r.sites) > 0 {
 		r.insert(s.tree.Name.End(), "; import %s %q", agentName, t.agent)
 	}

@@ -46,7 +46,7 @@ func (t *table) add(s *source, sites []site) {
 			function = x.Function
 		}
 		text, _ := json.Marshal(part)
-		t.parts = fmt.Appendf(t.parts, "{path: %q, trimmed: %q, first: %d, sites: %q},\n", s.path, s.trimmed, first, text)
+		t.parts = fmt.Appendf(t.parts, "{path: %q, trimmed: %q, first: %d, sites: %q},\n", s.compiledAs, s.trimmed, first, text)
 	}
 }
 

@@ -95,7 +95,7 @@ func (r Request) Build(ctx context.Context) (Result, error) {
 }
 
 // Instrument is gocode.Build. It is nil without the deterministic runtime, so that a plain test need not compile go/types.
-var Instrument func(ctx context.Context, p gobuild.Package, plain string, code *program.CodeSetting) (string, error)
+var Instrument func(ctx context.Context, p gobuild.Package, plain string, code *program.CodeSetting, seenAt func(string) string) (string, error)
 
 // buildFlag, followed by a Request, makes a binary with the deterministic runtime print the Result and exit. Both are JSON.
 const buildFlag = "-simtest.build"
@@ -131,7 +131,7 @@ func (r Request) build(ctx context.Context) Result {
 	} else if Instrument == nil {
 		return Result{Request: r, Path: plain, Unwatched: "source lines need the deterministic runtime"}
 	}
-	watched, err := Instrument(ctx, p, plain, &program.CodeSetting{})
+	watched, err := Instrument(ctx, p, plain, &program.CodeSetting{}, func(path string) string { return path })
 	if err != nil {
 		return Result{Request: r, Path: plain, Unwatched: err.Error()}
 	}

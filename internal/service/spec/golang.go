@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
+	"trial/internal/program/supervisor"
 	"trial/internal/service/gobuild"
 	"trial/internal/service/gocode"
 	"trial/internal/xslices"
@@ -47,6 +49,11 @@ func (v *Service) IsGoExecutable() bool {
 // quietBuild is how long a build may take without a message.
 const quietBuild = 3 * time.Second
 
+// announceBuild prints a message if a build is not stopped within quietBuild.
+func (v *Service) announceBuild(what string) (stop func() bool) {
+	return time.AfterFunc(quietBuild, func() { fmt.Fprintln(os.Stderr, what, v.ReleaseName()) }).Stop
+}
+
 // buildGo builds the program of a service whose command names a Go package. The plain build comes first, so that an error of the
 // compiler is about the user's own text.
 func (s *Spec) buildGo(v *Service) error {
@@ -55,20 +62,39 @@ func (s *Spec) buildGo(v *Service) error {
 		return err
 	}
 	p.Names, p.Env = withVariables(p.Names, []string{"PWD=" + v.Dir}), xslices.Filter(v.Env, gobuild.IsVariable)
-	defer time.AfterFunc(quietBuild, func() { fmt.Fprintln(os.Stderr, "go builds", v.ReleaseName()) }).Stop()
+	defer v.announceBuild("go builds")()
 	*p = p.InOwnModule(context.Background(), v.Dir)
 	plain, err := p.Build(context.Background())
 	if err != nil {
 		return err
 	}
-	watched := plain
-	if code := v.Watch(); code != nil && runtime.GOOS == "linux" {
-		watched, err = gocode.Build(context.Background(), *p, plain, code)
-	}
-	if err != nil {
-		watched = plain
-		s.Notes = append(s.Notes, fmt.Sprintf("the code of %s is not instrumented: %.300s", v.ReleaseName(), strings.Join(strings.Fields(err.Error()), " ")))
-	}
-	v.built = &builtCommands{append([]string{plain}, args...), append([]string{watched}, args...), *p}
+	v.built = &builtCommands{plain: append([]string{plain}, args...), from: *p}
 	return nil
 }
+
+// instrumentGo builds the watched programs, for machines that have the project at some fixed paths, or with nil at its real one.
+func (s *Spec) instrumentGo(paths *supervisor.FixedPaths) {
+	for _, v := range s.releases() {
+		if v.built == nil {
+			continue
+		}
+		v.built.watched = v.built.plain
+		if v.Watch() == nil || runtime.GOOS != "linux" {
+			continue
+		}
+		stop := v.announceBuild("Trial instruments")
+		watched, err := gocode.Build(context.Background(), v.built.from, v.built.plain[0], v.Watch(), paths.Fixed)
+		stop()
+		if err == nil {
+			v.built.watched = append([]string{watched}, v.built.plain[1:]...)
+			continue
+		}
+		note := fmt.Sprintf("the code of %s is not instrumented: %.300s", v.ReleaseName(), strings.Join(strings.Fields(err.Error()), " "))
+		if !slices.Contains(s.Notes, note) {
+			s.Notes = append(s.Notes, note)
+		}
+	}
+}
+
+// InstrumentForDebugger builds the watched Go programs again, for machines that have the project at its real path.
+func (s *Spec) InstrumentForDebugger() { s.instrumentGo(nil) }

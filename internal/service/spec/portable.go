@@ -24,13 +24,19 @@ func (s *Spec) Root() string {
 	return cmp.Or(RepositoryOf(dir), dir)
 }
 
-// FixedPaths returns the paths at which programs see the project, and the Go programs that Trial has built. It returns nil if the
-// project is inside a volume, because it would leave that volume.
+// FixedPaths returns the paths at which programs see the project, the home directory, and the Go programs that Trial has built. It
+// returns nil if the project is inside a volume, because it would leave that volume.
 func (s *Spec) FixedPaths() *supervisor.FixedPaths {
 	root := s.Root()
 	paths := supervisor.NewFixedPaths(root)
-	if paths == nil || slices.ContainsFunc(s.releases(), func(v *Service) bool { return v.hasVolumeAround(root) }) {
+	isInVolume := func(dir string) bool {
+		return slices.ContainsFunc(s.releases(), func(v *Service) bool { return v.hasVolumeAround(dir) })
+	}
+	if paths == nil || isInVolume(root) {
 		return nil
+	}
+	if home := os.Getenv("HOME"); !isInVolume(home + "/") {
+		paths.AddHome(home)
 	}
 	dir, _ := filepath.Abs(s.Dir)
 	paths.AddSpelling(dir)

@@ -140,6 +140,7 @@ func (s *Spec) completeAll() error {
 			return err
 		}
 	}
+	s.instrumentGo(s.FixedPaths())
 	s.findSecrets()
 	p, err := s.Plan(1)
 	if err != nil {

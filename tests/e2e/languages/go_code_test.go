@@ -138,3 +138,25 @@ func main() {
 		t.Error("want the line of the panic, and that of its caller")
 	}
 }
+
+// The path's length stands for all that it changes, such as allocations. The output would show the path itself in its real form.
+func TestAProgramHasTheSameSourcePathsInEachCheckout(t *testing.T) {
+	const main = `package main
+import ("fmt"; "os"; "runtime")
+func main() {
+	_, file, _, _ := runtime.Caller(0)
+	_, err := os.Stat(file)
+	panic(fmt.Sprint("length ", len(file), " error ", err))
+}`
+	var hashes []string
+	for _, name := range []string{"a", "a longer/name"} {
+		dir := filepath.Join(folderWith(t, map[string]string{name + "/go.mod": "module app\ngo 1.27", name + "/main.go": main}), name)
+		r := example.Try(t, dir, example.Copies+"--replicas 1 --faults none -- go run .")
+		if hashes = append(hashes, r.Hash); !strings.Contains(r.Text, "error <nil>") || !strings.Contains(r.Text, "main.go:6 in main:") {
+			t.Error("the program must find its source, and the report its line")
+		}
+	}
+	if hashes[0] == "" || hashes[0] != hashes[1] {
+		t.Errorf("the hashes are %q", hashes)
+	}
+}

@@ -49,16 +49,22 @@ func TestTryReplaysAFailureFromAnotherProcessorByItsSituation(t *testing.T) {
 func TestAReplayTravelsToOtherCheckouts(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
-	script := "echo \"in $PWD with $LANG\"; . ./habits; exec " + trials.App(t) + " " + testapp.Service + " ${WORDS-$HABITS}"
+	script := "echo \"in $PWD with $LANG\"; echo ${#HOME}; . ~/profile; . ./habits; exec " + trials.App(t) + " " + testapp.Service + " ${WORDS-$HABITS}"
 	checkout := func(name, habits string) string {
 		dir := filepath.Join(trytest.Must(filepath.EvalSymlinks(t.TempDir())), name)
 		trytest.Must(0, errors.Join(os.MkdirAll(dir, 0o777), os.WriteFile(dir+"/run.sh", []byte(script), 0o666), os.WriteFile(dir+"/habits", []byte("HABITS="+habits), 0o666)))
 		return dir
 	}
+	home := func(name string) string {
+		dir := filepath.Join(t.TempDir(), name)
+		trytest.Must(0, errors.Join(os.Mkdir(dir, 0o777), os.WriteFile(dir+"/profile", nil, 0o666)))
+		return "HOME=" + dir
+	}
+	usualHome := home("a")
 	try := func(dir string, variables []string, flags ...string) (int, string) {
 		cmd := trials.Command(t, append([]string{"try", "--json", "--jobs=1", "--shrink-runs=0"}, flags...)...)
 		cmd.Dir = dir
-		cmd.Env = append(cmd.Environ(), variables...)
+		cmd.Env = append(append(cmd.Environ(), usualHome), variables...)
 		code, stdout, stderr := suite.Run(t, cmd)
 		return code, stderr + stdout
 	}
@@ -68,7 +74,7 @@ func TestAReplayTravelsToOtherCheckouts(t *testing.T) {
 	recorded := "--recorded=" + first + "/simrun-try/run.json"
 
 	second := checkout("a deeper/and longer", "commit-first")
-	code, output = try(second, []string{"LANG=de_DE.UTF-8"}, recorded)
+	code, output = try(second, []string{"LANG=de_DE.UTF-8", home("somebody else")}, recorded)
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, lostOrder, identical)
 	trytest.Expect(t, 0, trytest.ReadText(t, second, "simrun-try/output.log"), 0, regexp.QuoteMeta("in "+second+" with C\n"))
 

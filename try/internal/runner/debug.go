@@ -48,6 +48,7 @@ func Debug(ctx context.Context, s *spec.Spec, o Options, d debugger.Options, fou
 		a = attempt{Attempt: search.Attempt{Seed: last.Seed, Schedule: last.Schedule[:last.Rounds], Length: last.attempt.Length}}
 	}
 	t.o.Artifacts, t.o.Recorded = "", "" // the files of the failure stay, and the hash will differ
+	s.InstrumentForDebugger()
 	finder := debugger.Finder{}
 	a.debugger = finder
 	plain := t.onValidDay(ctx, func() outcome {
