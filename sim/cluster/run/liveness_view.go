@@ -50,6 +50,8 @@ type watch struct {
 	// hindered is the latest time at which a lost, offline or deleted partition could block a client; see noteHindered.
 	hindered map[int32]clock.Instant
 	paces    ackPaces
+
+	stuckTxns []string // see noteStuckTransactions
 }
 
 // partitionWatch is the state of the clients of a partition.

@@ -1,9 +1,12 @@
 package run
 
 import (
+	"cmp"
 	"slices"
+	"strconv"
 
 	"trial/checks"
+	"trial/checks/all"
 	"trial/checks/history"
 	"trial/client/workload"
 	"trial/clock"
@@ -48,6 +51,26 @@ func (t *watch) noteLosses(now clock.Instant, im *image.Image) {
 	}
 }
 
+// noteStuckTransactions finds the transactions that a weakness has left prepared. Their ids get only CONCURRENT_TRANSACTIONS.
+func (t *watch) noteStuckTransactions(lists []all.WorkList) {
+	t.stuckTxns = nil
+	for _, l := range lists {
+		for _, w := range l.Work {
+			if w.MarkerRejected && t.checkers.MayStayPrepared(w.Of, "V7") {
+				t.stuckTxns = append(t.stuckTxns, w.Of)
+			}
+		}
+	}
+}
+
+// hasStuckTransaction reports whether a client's transactional id is one of those.
+func (t *watch) hasStuckTransaction(c *plan.Client) bool {
+	return slices.ContainsFunc(t.stuckTxns, func(id string) bool {
+		usual := "x" + strconv.Itoa(c.TxnID)
+		return id == cmp.Or(t.w.Plan.NameMap()[usual], usual)
+	})
+}
+
 // onCorruptRead shows the checkers the replicas of a partition at the time when its final read stops.
 func (t *watch) onCorruptRead(e *history.Event) {
 	topic := t.w.NewestImage().TopicByID(image.UUID(e.Topic))
@@ -67,6 +90,6 @@ func (t *watch) mayHangInTransaction(client int32) bool {
 	if c == nil || c.Role == workload.Worker && c.Promise != workload.ExactlyOnce || c.Role != workload.Worker && c.TxnID == 0 {
 		return false
 	}
-	return t.losses.txnsMayHang || t.losses.offsetsWithheld ||
+	return t.losses.txnsMayHang || t.losses.offsetsWithheld || t.hasStuckTransaction(c) ||
 		slices.ContainsFunc(t.parts, func(p partitionWatch) bool { return p.shortened && slices.Contains(p.transactors, client) })
 }

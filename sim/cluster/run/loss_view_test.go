@@ -21,15 +21,17 @@ func TestALossExcusesOnlyTheGroupsThatItCanBlock(t *testing.T) {
 	for name, c := range map[string]struct {
 		losses        lossEffects
 		shortened     int // the partition; only the first group writes to 1, and nobody to 2 in a transaction
+		stuck         []string
 		blocked, open []int
 	}{
 		"no loss":                       {},
 		"a partition with transactions": {shortened: 1, blocked: []int{1}, open: []int{1}},
 		"another partition":             {shortened: 2},
 		"the log of a coordinator":      {losses: lossEffects{txnsMayHang: true}, blocked: []int{1, 2}, open: []int{1}},
+		"a stuck transaction":           {stuck: []string{"x2"}, blocked: []int{2}},
 		"a marker of offsets":           {losses: lossEffects{offsetsWithheld: true}, blocked: []int{1, 2}},
 	} {
-		w := watch{w: &world.Cluster{Plan: p, Clients: p.Clients}, losses: c.losses, parts: make([]partitionWatch, 4)}
+		w := watch{w: &world.Cluster{Plan: p, Clients: p.Clients}, losses: c.losses, stuckTxns: c.stuck, parts: make([]partitionWatch, 4)}
 		w.parts[1].transactors, w.parts[c.shortened].shortened = []int32{int32(world.FirstClientID)}, true
 		for i := 1; i <= 3; i++ {
 			blocked := w.mayHangInTransaction(int32(world.FirstClientID) + int32(i-1))

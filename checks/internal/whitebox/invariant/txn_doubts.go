@@ -114,7 +114,7 @@ func (c *Checker) Forgot(partition string) bool {
 	})
 }
 
-// MayStayPrepared reports whether a coordinator has acted on an uncommitted state of a transactional id, and excuses V14 for it. Its
+// MayStayPrepared reports whether a coordinator has acted on an uncommitted state of a transactional id, and excuses a rule. Its
 // markers can have raised the producer epoch in the partitions. These then reject the markers of the committed decision, and Kafka
 // doesn't retry (TransactionMarkerRequestCompletionHandler).
-func (c *Checker) MayStayPrepared(id string) bool { return c.doubted("V14", id, -1) != nil }
+func (c *Checker) MayStayPrepared(id, rule string) bool { return c.doubted(rule, id, -1) != nil }

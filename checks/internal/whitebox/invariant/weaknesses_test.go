@@ -192,8 +192,10 @@ func TestOnlyAnUncommittedDecisionLetsATransactionStayPrepared(t *testing.T) {
 		w.uncommitted = true
 		w.goes(toCommit, 0, soloA)
 		w.fact(1, view.Weakness{Kind: kind, Offset: 2, Txn: "x", ProducerID: 5})
-		if w.MayStayPrepared("x") != want || w.MayStayPrepared("y") {
-			t.Errorf("%s: x: %v, y: %v", kind, w.MayStayPrepared("x"), w.MayStayPrepared("y"))
+		for _, rule := range []string{"V7", "V14"} {
+			if x, y := w.MayStayPrepared("x", rule), w.MayStayPrepared("y", rule); x != want || y {
+				t.Errorf("%s, %s: x: %v, y: %v", kind, rule, x, y)
+			}
 		}
 	}
 }
