@@ -4,6 +4,7 @@
 //   - changes of names and truncations are entries of a journal, and survive in their order across all files and directories
 //   - any successful sync makes all entries durable, and so does an age of CommitEvery, but neither writes the data of other files
 //   - the appends to a file survive in their order, and only with the entries from before them
+//   - on a volume, msync and an O_SYNC write make only their own pages durable, even before an earlier append
 //   - a file has a size that it once had, or ends at a page boundary within an append
 //   - each overwritten page has one of its versions since the last sync, whatever the other pages have
 //   - data that replaces a file, by a rename or after a truncation to zero, is committed as an entry is

@@ -223,7 +223,7 @@ func (j *jvm) report(c supervisor.AgentCall, op string, x *jvmMessage) {
 	index := x.Site - class.first
 	x.Frames = j.frames(x.Stack)
 	if e := x.Exception; e != nil {
-		x.Error = &CodeError{e.Type, j.m.w.paths.Real(e.Message), j.frames(e.Stack)}
+		x.Error = &CodeError{e.Type, j.m.w.paths.Message(e.Message), j.frames(e.Stack)}
 	}
 	switch s := class.Sites[index]; {
 	case op == "raised":

@@ -173,7 +173,7 @@ func (m *Machine) parseMessage(text string) (x message, err error) {
 		x.Library = new(real(*x.Library))
 	}
 	e := cmp.Or(x.Error, &CodeError{})
-	e.Message = real(e.Message)
+	e.Message = m.w.paths.Message(e.Message)
 	for _, frames := range [][]CodeFrame{x.Frames, e.Frames} {
 		for i := range frames {
 			frames[i].Path = real(frames[i].Path)

@@ -130,6 +130,11 @@ func (l *lister) cluster() {
 			l.require(row.rank, row.family, fill.Replace(row.name), "%s", fill.Replace(row.faults))
 		}
 	}
+	for i := range all {
+		if syncs(l.of) {
+			l.require(likely, Sequences, "each instance loses power before an fsync, and "+all[i]+" last", "%s", powerBeforeSyncs(all, all[i]))
+		}
+	}
 	inTurn := func(fault string, gap clock.Duration) string {
 		var each []string
 		for i := range min(len(all), mostInTurn) {
@@ -146,6 +151,19 @@ func (l *lister) cluster() {
 	for i := range l.list[before:] {
 		l.list[before+i].ofCluster = true
 	}
+}
+
+// powerBeforeSyncs interrupts an fsync on every instance, twice. The others would repair the files of a single one. If the last one leads,
+// it still sends the writes that the others sync, and they form a quorum before it is back.
+func powerBeforeSyncs(all []string, last string) string {
+	var each []string
+	for _, at := range []clock.Duration{0, failover} {
+		for _, name := range xslices.Filter(all, func(name string) bool { return name != last }) {
+			each = append(each, fmt.Sprint(at, " power ", name, " before sync for 5s"))
+		}
+		each = append(each, fmt.Sprint(at+2*clock.Second, " power ", last, " before sync for 6s"))
+	}
+	return strings.Join(each, "; ")
 }
 
 // powerFailures is the number of scenarios that cut all power after a write. One isn't enough: an unsynced write may survive, or be

@@ -2,6 +2,7 @@ package command
 
 import (
 	"maps"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,13 +10,57 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/internal/input"
+	"trial/internal/program/supervisor"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	"trial/try/internal/report"
 )
 
-// takeRecorded completes the command line from the file of --recorded, unless it chooses its own faults, as a replay line does.
-// Given flags and arguments replace the saved ones. It returns the arguments.
+// takeRecorded applies the file of --recorded to the command line, and returns the arguments.
 func (t *tryCommand) takeRecorded(f *pflag.FlagSet, args []string) ([]string, error) {
+	args, err := t.completeLine(f, args)
+	if err != nil || t.Recorded == "" {
+		return args, err
+	}
+	if record, err := report.ReadRecord(t.Recorded); err == nil && record.Line != nil && record.Root != "" {
+		t.moveToCheckout(f, args, record)
+	}
+	return args, nil
+}
+
+// moveToCheckout makes the recorded paths into the project mean the present checkout. Otherwise a replay would miss a fix there.
+// A replay line spells out the recorded words, so they count too.
+func (t *tryCommand) moveToCheckout(f *pflag.FlagSet, args []string, record report.Record) {
+	file, root := t.file, spec.RootOf(".")
+	if f.ArgsLenAtDash() < 0 && len(args) == 1 {
+		file = args[0]
+	}
+	if moved := supervisor.MovePaths(file, record.Root, root); moved == file {
+		root = spec.RootOf(filepath.Dir(file))
+	} else if !exists(moved) { // the working directory is in no checkout
+		return
+	}
+	move := func(words, recorded []string) []string {
+		for i, word := range words {
+			if slices.Contains(recorded, word) {
+				words[i] = supervisor.MovePaths(word, record.Root, root)
+			}
+		}
+		return words
+	}
+	move(args, record.Line.Args)
+	f.Visit(func(flag *pflag.Flag) { // another path leaves a value valid
+		if list, isList := flag.Value.(pflag.SliceValue); isList {
+			_ = list.Replace(move(list.GetSlice(), record.Line.Flags[flag.Name]))
+		} else if flag.Value.Type() == "string" {
+			_ = flag.Value.Set(move([]string{flag.Value.String()}, record.Line.Flags[flag.Name])[0])
+		}
+	})
+}
+
+// completeLine takes the command line from the record, unless it chooses its own faults, as a replay line does. Given flags and
+// arguments replace the saved ones.
+func (t *tryCommand) completeLine(f *pflag.FlagSet, args []string) ([]string, error) {
 	if t.Recorded == "" || firstGiven(f, "faults", "situations", "rounds", "for") != "" {
 		return args, nil
 	}

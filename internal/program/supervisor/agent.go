@@ -132,7 +132,7 @@ func (t *thread) servedFile(a at) *found {
 	}
 	name := path.Clean(a.name)
 	if !path.IsAbs(name) {
-		name = path.Join(a.dir.path(), name)
+		name = path.Join(a.via.spell(a.dir.path()), name)
 	}
 	content, ok := t.p.agent.served[name]
 	if !ok {

@@ -121,6 +121,7 @@ type openFiles struct {
 	allUsed  int     // no descriptor below it is free
 	outdated []*file // see outdate
 	cwd      *inode
+	cwdVia   *crossing
 	umask    uint32
 	mappings []mapping
 
@@ -133,8 +134,8 @@ func (p *Process) inheritFiles(parent *Process) {
 	if parent == nil {
 		p.openFiles = openFiles{files: map[int]*file{}, umask: 0o022, inProc: procSettings{coreFilter: 0x33}}
 	} else {
-		p.openFiles = openFiles{files: maps.Clone(parent.files), outdated: slices.Clone(parent.outdated), cwd: parent.cwd, umask: parent.umask,
-			mappings: slices.Clone(parent.mappings), inProc: parent.inProc}
+		p.openFiles = openFiles{files: maps.Clone(parent.files), outdated: slices.Clone(parent.outdated), cwd: parent.cwd, cwdVia: parent.cwdVia,
+			umask: parent.umask, mappings: slices.Clone(parent.mappings), inProc: parent.inProc}
 	}
 	p.inProc.started = p.m.s.now
 	for _, f := range p.files {

@@ -72,7 +72,7 @@ func (c *console) write(b []byte) unix.Errno {
 		if !found {
 			break
 		}
-		c.output(c.fd, c.paths.Real(string(c.line)))
+		c.output(c.fd, c.paths.Message(string(c.line)))
 		c.line = c.line[:0]
 	}
 	return 0
@@ -80,7 +80,7 @@ func (c *console) write(b []byte) unix.Errno {
 
 func (c *console) close() {
 	if len(c.line) > 0 {
-		c.output(c.fd, c.paths.Real(string(c.line)))
+		c.output(c.fd, c.paths.Message(string(c.line)))
 	}
 }
 

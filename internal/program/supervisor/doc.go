@@ -41,7 +41,7 @@
 //     seed gives the same run in both places. In a container they produce no notes.
 //   - Trial rewrites rdrand and rdseed in programs and libraries, and also rdtsc if the kernel can't trap the time counter.
 //     It misses those in code generated at run time, and in functions that have neither a symbol nor unwind tables.
-//   - The project is at a fixed path, and its real path is a symbolic link; see FixedPaths.
+//   - The project is at a fixed path, and also at its real one, as with a bind mount; see FixedPaths.
 //   - On amd64, a Go thread yields after 10,000 select statements without a system call. On arm64, such a loop counts
 //     as computation.
 //   - amd64 needs Linux 4.17 for the flags of the seccomp filter, and arm64 needs 6.12 to trap the time counter.

@@ -45,6 +45,8 @@ type change struct {
 	undo  []edit
 	files int // that it has deleted
 	bytes int64
+	// endsRewrite says that a file was closed after a truncation to zero. Kill closes all files, also at a power failure.
+	endsRewrite bool
 }
 
 // change edits directories. The caller settles the inodes that have lost a name.
@@ -142,6 +144,25 @@ func (m *Machine) commitFile(in *inode) {
 	if in.volume {
 		m.commit(in)
 		m.commitThrough(m.journal.latest())
+	}
+}
+
+// commitPages is commitFile for the pages between two offsets. The file's other dirty pages stay dirty, so an earlier append may
+// become a hole.
+func (m *Machine) commitPages(in *inode, from, to int64) {
+	u := in.unsynced
+	if u == nil || u.early || from == 0 && to >= in.size() {
+		m.commitFile(in)
+		return
+	}
+	m.recordFilledHoles(in)
+	m.log(change{at: m.s.now})
+	m.commitThrough(m.journal.latest())
+	u.flushPages(from, to, m.journal.committed)
+	if u.mapped {
+		m.saveFilled(in, from, to)
+	} else if !slices.ContainsFunc(u.changes, func(c fileChange) bool { return c.Entry == 0 }) {
+		m.commit(in)
 	}
 }
 

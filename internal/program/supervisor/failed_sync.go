@@ -22,7 +22,7 @@ func (m *Machine) dropUnsynced(in *inode) {
 	}
 	s := survivors{u.changes, map[int]int64{}}
 	for i, c := range u.changes {
-		if c.Truncate || i < u.assumed {
+		if c.Truncate || i < u.assumed || c.Entry != 0 && c.Entry <= m.journal.committed {
 			s.Keep(i, c.Pos, c.End)
 		}
 	}

@@ -13,9 +13,9 @@ import (
 // FixedPaths shows programs the project at the same path in every checkout. Even the length of a path changes what a program allocates,
 // and so its schedule.
 //
-// The real path becomes a symbolic link to the fixed one, so it keeps working. Arguments and variables get the fixed path, and all that
-// Trial reports gets the real one back. Programs also reach the project's neighbours by cutting the end off a path, as Node does to find
-// node_modules. So each parent of the fixed path shows the entries of the real parent.
+// The real path is the same directory, as with a bind mount, so it keeps working. A command's arguments and variables get the fixed
+// path, and all that Trial reports gets the real one back. Programs also reach the project's neighbours by cutting the end off a path,
+// as Node does to find node_modules. So each parent of the fixed path shows the entries of the real parent.
 //
 // A nil *FixedPaths changes no path.
 type FixedPaths struct {
@@ -98,7 +98,7 @@ func (p *FixedPaths) fixedText(text string) string {
 		return "HOME=" + fixedHome
 	}
 	isWhole := func(before, after string) bool {
-		return (before == "" || strings.Contains(" \t\n=:,;\"'@(", before[len(before)-1:])) && (after == "" || strings.Contains("/:\"\n", after[:1]))
+		return precedesPath(before) && (after == "" || strings.Contains("/:\"\n", after[:1]))
 	}
 	for _, m := range slices.Concat(p.links, p.moved) {
 		if mayBeURL := path.Dir(m.Source) == "/"; !mayBeURL || searchPath.MatchString(text) { // as in CONTEXT_PATH=/app
@@ -106,6 +106,27 @@ func (p *FixedPaths) fixedText(text string) string {
 		}
 	}
 	return text
+}
+
+func precedesPath(text string) bool {
+	return text == "" || strings.Contains(" \t\n=:,;\"'@(", text[len(text)-1:])
+}
+
+// MovePaths replaces the paths into one checkout, in a word of a command line, by those into another.
+func MovePaths(text, from, to string) string {
+	return replaceWhere(text, from, to, func(before, after string) bool {
+		_, err := os.Stat(to + after)
+		mayBeURL := path.Dir(from) == "/" && err != nil // as in --request 'POST /app/orders'
+		return !mayBeURL && (precedesPath(before) || strings.HasSuffix(before, "file://")) && (after == "" || strings.Contains("/:,;)\"' \n", after[:1]))
+	})
+}
+
+// Message is Real for what a program says. A message that has both forms of a path stays, because it may be about their difference.
+func (p *FixedPaths) Message(text string) string {
+	if strings.Contains(text, fixedRoot) && p.fixedText(text) != text {
+		return text
+	}
+	return p.Real(text)
 }
 
 var continuesName = regexp.MustCompile(`^\w`)

@@ -29,6 +29,46 @@ echo new >../made; cat "${PWD%/*}/made"
 echo kept >data/file; stat -c %i old/a
 `
 
+// realPathScript is given the real path in a file, as a program is by its configuration. Any line that fails ends it.
+const realPathScript = `exec 2>&1
+fixed=$(pwd -P) real=$(cat path)
+test ! -L "$real"
+test "$real" -ef .
+test "$(realpath "$real/absolute")" = "$real/1/2"
+test "$(realpath absolute)" = "$fixed/1/2"
+test "$(find .. -name deep)" = ../project/1/2/3/4/5/6/deep
+test "$(find "${real%/*}" -name deep)" = "$real/1/2/3/4/5/6/deep"
+cd -P "$real/1/2"
+test "$(readlink /proc/self/cwd) $(realpath ../../..)" = "$real/1/2 ${real%/*}"
+test "$(stat -c %i ../../..)" = "$(stat -c %i "${real%/*}")"
+echo new >made; cat "$fixed/1/2/made"
+echo "$fixed/1 is outside $real/1"
+`
+
+func TestTheRealPathIsADirectory(t *testing.T) {
+	dir := filepath.Join(ok(filepath.EvalSymlinks(t.TempDir())), "project")
+	ok(0, errors.Join(os.MkdirAll(dir+"/1/2/3/4/5/6/deep", 0o755), os.Symlink(dir+"/1/2", dir+"/absolute"), os.WriteFile(dir+"/path", []byte(dir), 0o644),
+		os.WriteFile(dir+"/link.sh", []byte("#!/bin/sh -e\n"+realPathScript), 0o755)))
+	paths := NewFixedPaths(dir)
+	l := newLab(t, Config{Paths: paths}, dir)
+	defer l.Close()
+	if got, want := l.run("checkout"), fmt.Sprintf("new\n%s/1 is outside %s/1\n%[2]s\n", paths.Fixed(dir), dir); got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+func TestPathsMoveToAnotherCheckout(t *testing.T) {
+	for text, want := range map[string]string{
+		"cd /a/b && python /a/b/app.py": "cd /c && python /c/app.py",
+		"PYTHONPATH=/a/b:/a/b/lib":      "PYTHONPATH=/c:/c/lib",
+		"file:///a/b/x /a/bc /x/a/b":    "file:///c/x /a/bc /x/a/b",
+	} {
+		if got := MovePaths(text, "/a/b", "/c"); got != want {
+			t.Errorf("%s becomes %s", text, got)
+		}
+	}
+}
+
 func TestEachCheckoutHasTheSameRun(t *testing.T) {
 	run := func(name string) (string, uint64) {
 		dir := filepath.Join(ok(filepath.EvalSymlinks(t.TempDir())), name)

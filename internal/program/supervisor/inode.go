@@ -45,6 +45,7 @@ type inode struct {
 	dropped    map[int64][]byte // by offset: what the disk has of the pages that a failed sync did not write
 
 	target string  // of a symbolic link
+	binds  bool    // programs see the directory at target in place of this link, as with a bind mount
 	socket *socket // of a Unix socket
 	pipe   *pipe   // of a pipe, with or without a name
 	file   *file   // of an entry of /proc/self/fd

@@ -120,8 +120,13 @@ func (t *thread) moveStack(moved func(uint64) uint64, own map[uint64]uint64) uin
 	}
 	for i, list := range [][]uint64{args, env} {
 		begin := len(text)
-		for _, s := range list {
-			add(t.p.m.paths().fixedText(t.loadString(s)))
+		for k, pointer := range list {
+			s := t.loadString(pointer)
+			// What a program passes on stays as it is, except where code is found: a virtual environment's scripts have real paths.
+			if !t.p.hasExecuted || i == 0 && k == 0 || i == 1 && searchPath.MatchString(s) {
+				s = t.p.m.paths().fixedText(s)
+			}
+			add(s)
 		}
 		vector, t.p.strings[i] = append(vector, 0), string(text[begin:])
 	}

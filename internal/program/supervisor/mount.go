@@ -94,7 +94,7 @@ func (m *Machine) mount() {
 // paths returns nil for a machine that has the files of an image.
 func (m *Machine) paths() *FixedPaths { return when(!m.hasRoot(), m.s.cfg.Paths) }
 
-// moveToFixedPaths moves folders of the host, and leaves a link in the place of each.
+// moveToFixedPaths moves folders of the host, and binds each to its old place.
 func (m *Machine) moveToFixedPaths() {
 	p := m.paths()
 	if p == nil {
@@ -102,7 +102,7 @@ func (m *Machine) moveToFixedPaths() {
 	}
 	for _, x := range p.moved {
 		dir, link := m.directory(x.Source), m.newInode(unix.S_IFLNK|0o777)
-		link.target, link.plain, dir.plain = x.Target, dir.plain, false
+		link.target, link.binds, link.plain, dir.plain = x.Target, true, dir.plain, false
 		dir.each("", func(_ string, in *inode) { in.plain = false })
 		dir.parent.put(dir.name, link)
 		m.directory(path.Dir(x.Target)).put(path.Base(x.Target), dir)

@@ -18,6 +18,7 @@ type diskFile struct {
 	inode  *inode
 	dir    *inode // the entry by which it was opened
 	name   string
+	via    *crossing
 	writes bool
 
 	snapshot *content // of a generated file
@@ -57,7 +58,7 @@ func (d *diskFile) path() string {
 	if dir == nil {
 		return "/"
 	}
-	return path.Join(dir.path(), name) + when(!exists, " (deleted)")
+	return d.via.spell(path.Join(dir.path(), name)) + when(!exists, " (deleted)")
 }
 
 // real returns the path by which the kernel opens the file. For a directory it is one that every host has: only its position
@@ -107,7 +108,7 @@ func (t *thread) open(a at, flags, mode uint64) int64 {
 		return fail(unix.EISDIR)
 	case in == nil && creates:
 		return t.make(f, unix.S_IFREG|uint32(mode)&0o7777, func(in *inode) int64 {
-			return t.openInode(found{dir: f.dir, name: f.name, inode: in}, flags&^unix.O_TRUNC)
+			return t.openInode(found{dir: f.dir, name: f.name, inode: in, via: f.via}, flags&^unix.O_TRUNC)
 		})
 	case in == nil:
 		return fail(unix.ENOENT)
@@ -168,7 +169,7 @@ func (t *thread) openExisting(f found, flags uint64) int64 {
 }
 
 func (m *Machine) newDiskFile(f found, flags uint64) *diskFile {
-	d := &diskFile{m: m, inode: f.inode, dir: f.dir, name: f.name}
+	d := &diskFile{m: m, inode: f.inode, dir: f.dir, name: f.name, via: f.via}
 	d.f = newFile(d, f.inode, flags)
 	d.writes = !d.f.noWrite
 	return d

@@ -16,7 +16,8 @@ func (t *thread) readlink(arg int) func(*inode) int64 {
 		if in.kind() != unix.S_IFLNK || t.int(arg+1) <= 0 {
 			return fail(unix.EINVAL)
 		}
-		target := in.target[:min(len(in.target), t.int(arg+1))]
+		target := t.via.targetOf(in)
+		target = target[:min(len(target), t.int(arg+1))]
 		t.store(t.required(t.arg[arg]), []byte(target))
 		return int64(len(target))
 	}
@@ -40,12 +41,12 @@ func (t *thread) chdir(in *inode) int64 {
 	} else if in.denies(t, unix.X_OK) {
 		return fail(unix.EACCES)
 	}
-	t.p.cwd = in
+	t.p.cwd, t.p.cwdVia = in, t.via
 	return 0
 }
 
 func (t *thread) getcwd() int64 {
-	name := t.p.cwd.path() + "\x00"
+	name := t.p.cwdVia.spell(t.p.cwd.path()) + "\x00"
 	if t.p.cwd.links == 0 {
 		return fail(unix.ENOENT)
 	} else if uint64(len(name)) > t.arg[1] {

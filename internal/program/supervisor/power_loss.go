@@ -19,6 +19,10 @@ func (m *Machine) losePower() []FileLoss {
 	m.commitOldChanges()
 	m.commitThrough(j.assumed)
 	kept := m.s.rand.IntN(len(j.changes) + 1)
+	// A file that was being rewritten in place mostly stays truncated. That harms a cluster only if it hits most instances at once.
+	if i := slices.IndexFunc(j.changes, func(c change) bool { return c.endsRewrite && c.at == m.s.now }); i >= 0 && m.s.rand.IntN(4) > 0 {
+		kept = i
+	}
 	last := j.committed + int64(kept)
 	losses := m.undoNames(j.changes[kept:])
 	for _, in := range slices.Clone(j.files) {

@@ -43,7 +43,7 @@ func TestAPowerFailureLeavesSizesAndPagesThatAFileHad(t *testing.T) {
 		for step := range 1 + random.IntN(10) {
 			size := in.size()
 			at, b := random.Int64N(size+1), bytes.Repeat([]byte{byte(1 + step)}, 1+random.IntN(2<<random.IntN(13)))
-			kind := []string{"append", "append", "write", "write", "store", "resize", "resize", "sync", "replace"}[random.IntN(9)]
+			kind := []string{"append", "append", "write", "write", "store", "resize", "resize", "sync", "replace", "sync page"}[random.IntN(10)]
 			switch kind {
 			case "append":
 				at = size
@@ -61,6 +61,9 @@ func TestAPowerFailureLeavesSizesAndPagesThatAFileHad(t *testing.T) {
 			case "sync":
 				l.m.commitFile(in)
 				versions, boundaries = nil, nil
+			case "sync page":
+				l.m.commitPages(in, at&^(pageSize-1), at&^(pageSize-1)+pageSize)
+				versions = append(versions, make([]byte, size)) // earlier appends may be holes now
 			case "replace":
 				l.m.flushReplacement(in)
 			}
@@ -128,6 +131,34 @@ func TestVolumesOrderDataAndMetadataAsExt4Does(t *testing.T) {
 		}
 		if got := strings.Join(slices.Sorted(maps.Keys(states)), " "); got != want {
 			t.Errorf("%s leaves %q, want %q", steps, got, want)
+		}
+	}
+}
+
+// Each letter is a page. All three are dirty when the second one is synced.
+func TestASyncOfOnePageLeavesTheOthersDirty(t *testing.T) {
+	for way, want := range map[string]string{"overwrite": "oxo oxx xxo xxx", "store": "oxo oxx xxo xxx", "append": "_x xx xxx"} {
+		l, create := newVolume(t, 1)
+		states := map[string]bool{}
+		for round := range 100 {
+			in, dirty := create(fmt.Sprint(round), when(way != "append", 3*pageSize)).inode, bytes.Repeat([]byte("x"), 3*pageSize)
+			if way == "store" {
+				l.m.mapped(in)
+				in.data.write(dirty, 0)
+			} else {
+				l.writeAt(in, dirty, 0)
+			}
+			l.m.commitPages(in, pageSize, 2*pageSize)
+			l.m.losePower()
+			state := ""
+			for page := range slices.Chunk(in.data.all(), pageSize) {
+				state += string(max(page[0], '_'))
+			}
+			states[state] = true
+		}
+		delete(states, "xxx") // it needs much luck
+		if got := strings.Join(slices.Sorted(maps.Keys(states)), " "); got+" xxx" != want {
+			t.Errorf("%s leaves %q, want %q", way, got, want)
 		}
 	}
 }

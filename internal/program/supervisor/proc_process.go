@@ -161,7 +161,7 @@ func (t task) entry(dir *inode, name string) *inode {
 	p, m := t.p, t.p.m
 	switch name {
 	case "cwd":
-		return m.procLink(dir, name, p.cwd.path())
+		return m.procLink(dir, name, p.cwdVia.spell(p.cwd.path()))
 	case "exe":
 		return when(!p.ended, m.procLink(dir, name, m.paths().Fixed(p.exe)))
 	case "root":

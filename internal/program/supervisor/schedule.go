@@ -86,6 +86,7 @@ type call struct {
 	cloning  cloning
 	child    *thread // of clone
 	io       diskWait
+	via      *crossing // over which it has reached its inode
 
 	followsWall bool // its deadline is a value of the wall clock
 }

@@ -37,6 +37,11 @@ func (t *thread) sync(in *inode, commit func() unix.Errno, next func() int64) in
 
 // syncInode makes a file or a directory durable, and continues with next.
 func (t *thread) syncInode(in *inode, next func() int64) int64 {
+	return t.syncPart(in, 0, largestSize, next)
+}
+
+// syncPart is syncInode for the pages of a file between two offsets.
+func (t *thread) syncPart(in *inode, from, to int64, next func() int64) int64 {
 	if in.disk != nil {
 		return t.syncOnDisk(in, next)
 	}
@@ -47,7 +52,7 @@ func (t *thread) syncInode(in *inode, next func() int64) int64 {
 	return t.sync(in, func() unix.Errno {
 		no := t.volumeError(in, "", failure)
 		if no == 0 {
-			t.p.m.commitFile(in)
+			t.p.m.commitPages(in, from&^(pageSize-1), wholePages(to))
 		} else {
 			t.p.m.dropUnsynced(in)
 		}
@@ -85,7 +90,7 @@ func (t *thread) msync() int64 {
 	return t.syncMapped(t.arg[0], t.arg[0]+t.arg[1])
 }
 
-// syncMapped makes the files durable that are mapped between two addresses.
+// syncMapped makes the pages durable that are mapped between two addresses.
 func (t *thread) syncMapped(from, to uint64) int64 {
 	for from < to {
 		m := t.p.mappingAt(from)
@@ -93,10 +98,12 @@ func (t *thread) syncMapped(from, to uint64) int64 {
 			from += pageSize
 			continue
 		}
+		begin := int64(m.offset + from - m.at)
 		from = wholePages(m.at + m.size)
+		end := int64(m.offset + min(from, to) - m.at)
 		if in, ok := m.memory.(*inode); ok && in.isMapped {
 			in.modified(t.p.m.wall())
-			return t.syncInode(in, func() int64 { return t.syncMapped(from, to) })
+			return t.syncPart(in, begin, end, func() int64 { return t.syncMapped(from, to) })
 		}
 	}
 	return 0

@@ -4,6 +4,7 @@ package supervisor
 
 import (
 	"bytes"
+	"cmp"
 	"maps"
 
 	"golang.org/x/sys/unix"
@@ -185,6 +186,32 @@ func (m *Machine) seal(in *inode) int {
 	return min(n, len(u.changes)) // none are left after an early writeback
 }
 
+// flushPages ties the appends between two page boundaries to an entry of the journal, and forgets the old versions of those pages.
+func (u *unsynced) flushPages(from, to, entry int64) {
+	old, flushed, assumed := u.changes, u.flushed, u.assumed
+	u.changes = nil
+	for i, c := range old {
+		if c.Truncate || c.Pos >= to || c.Pos < from && c.End <= from {
+			u.changes = append(u.changes, c)
+		} else if c.Undo == nil {
+			for _, end := range [...]int64{from, to, c.End} {
+				if part := c; c.Pos < min(end, c.End) {
+					part.End = min(end, c.End)
+					part.Entry = cmp.Or(c.Entry, when(from <= c.Pos && c.Pos < to, entry))
+					u.changes, c.Pos, c.OldSize = append(u.changes, part), part.End, part.End
+				}
+			}
+		}
+		if i < flushed {
+			u.flushed = len(u.changes)
+		}
+		if i < assumed {
+			u.assumed = len(u.changes)
+		}
+	}
+	maps.DeleteFunc(u.saved, func(at int64, _ bool) bool { return from <= at && at < to })
+}
+
 // flushReplacement ties the data of a file that has replaced another to the latest change of the journal.
 func (m *Machine) flushReplacement(in *inode) {
 	if u := in.unsynced; u != nil {
@@ -197,7 +224,7 @@ func (m *Machine) flushReplacement(in *inode) {
 // closedAfterWriting treats a file that was emptied and written again as a replacement.
 func (m *Machine) closedAfterWriting(in *inode) {
 	if in.unsynced != nil && in.unsynced.emptied {
-		m.log(change{at: m.s.now})
+		m.log(change{at: m.s.now, endsRewrite: true})
 		_ = m.s.guard(func() { m.flushReplacement(in) }) // Kill closes files outside of a step
 	}
 }

@@ -18,6 +18,7 @@ type found struct {
 	inode *inode // nil if dir has no such entry
 	plain bool   // the host has the same file at this path
 	slash bool   // the path ends with one, so it names a directory
+	via   *crossing
 }
 
 // isDots reports whether the path names a directory without its entry.
@@ -35,14 +36,19 @@ const (
 
 // walk resolves a path from a directory. t is nil for the supervisor itself, which needs no permissions and no /proc/PID.
 func (m *Machine) walk(t *thread, dir *inode, name string, follow bool) (found, unix.Errno) {
+	return m.walkVia(t, nil, dir, name, follow)
+}
+
+// walkVia is walk from a directory that was reached over a crossing.
+func (m *Machine) walkVia(t *thread, via *crossing, dir *inode, name string, follow bool) (found, unix.Errno) {
 	if name == "" {
 		return found{}, unix.ENOENT
 	} else if len(name) > longestPath {
 		return found{}, unix.ENAMETOOLONG
 	} else if name[0] == '/' {
-		dir = m.root
+		dir, via = m.root, nil
 	}
-	f, links := found{dir: dir, name: ".", inode: dir, plain: dir.plain}, 0
+	f, links := found{dir: dir, name: ".", inode: dir, plain: dir.plain, via: via}, 0
 	for rest := name; rest != ""; {
 		var part string
 		var slash bool
@@ -59,8 +65,8 @@ func (m *Machine) walk(t *thread, dir *inode, name string, follow bool) (found, 
 		case len(part) > longestEntry:
 			return found{}, unix.ENAMETOOLONG
 		}
-		in := m.child(t, f.inode, part)
-		f = found{dir: f.inode.holder(part), name: part, inode: in, plain: f.plain && in != nil && in.plain, slash: slash}
+		in, via := f.via.step(f.inode, part, m.child(t, f.inode, part))
+		f = found{dir: f.inode.holder(part), name: part, inode: in, plain: f.plain && in != nil && in.plain, slash: slash, via: via}
 		if in != nil && !in.isDir() {
 			in.parent, in.name = f.dir, f.name
 		}
@@ -84,16 +90,16 @@ func (m *Machine) follow(link found, rest string) (found, string) {
 	in, to := link.inode, link
 	switch d, ok := objectOf[*diskFile](in.file); {
 	case ok && d.dir != nil:
-		to.dir, to.name, to.inode = d.dir, d.name, d.inode
+		to.dir, to.name, to.inode, to.via = d.dir, d.name, d.inode, d.via
 		return to, rest
 	case in.file != nil:
 		to.inode = m.nodeOf(in.file)
 		return to, rest
 	case strings.HasPrefix(in.target, "/"):
-		to.dir = m.root
+		to.dir, to.via = m.root, nil
 	}
 	to.name, to.inode = ".", to.dir
-	return to, in.target + when(link.slash, "/") + rest
+	return to, link.via.targetOf(in) + when(link.slash, "/") + rest
 }
 
 func (m *Machine) child(t *thread, dir *inode, name string) *inode {
@@ -103,7 +109,9 @@ func (m *Machine) child(t *thread, dir *inode, name string) *inode {
 	case name == "..":
 		return dir.parent
 	}
-	if in := m.entry(dir.holder(name), name); in != nil || dir.generate == nil || t == nil {
+	if in := m.entry(dir.holder(name), name); in != nil && in.binds {
+		return m.directory(in.target)
+	} else if in != nil || dir.generate == nil || t == nil {
 		return in
 	}
 	return dir.generate(t, name)
@@ -119,7 +127,7 @@ func (t *thread) resolve(a at, follow bool) (found, unix.Errno) {
 	case t.faulted:
 		return found{}, unix.EFAULT
 	case a.dir != nil || a.name == "" || a.name[0] == '/':
-		return t.p.m.walk(t, a.dir, a.name, follow)
+		return t.p.m.walkVia(t, a.via, a.dir, a.name, follow)
 	case a.closed:
 		return found{}, unix.EBADF
 	}
@@ -151,10 +159,13 @@ type at struct {
 	dir    *inode // nil if the descriptor is no directory
 	name   string
 	closed bool // the descriptor is not open
+	via    *crossing
 }
 
 // cwd reads a path that is relative to the working directory.
-func (t *thread) cwd(arg int) at { return at{dir: t.p.cwd, name: t.loadString(t.required(t.arg[arg]))} }
+func (t *thread) cwd(arg int) at {
+	return at{dir: t.p.cwd, via: t.p.cwdVia, name: t.loadString(t.required(t.arg[arg]))}
+}
 
 // at reads a descriptor of a directory, and the path in the next argument.
 func (t *thread) at(arg int) at {
@@ -162,7 +173,7 @@ func (t *thread) at(arg int) at {
 	if t.int(arg) != unix.AT_FDCWD {
 		a.dir, a.closed = nil, t.file(arg) == nil
 		if d, ok := objectOf[*diskFile](t.file(arg)); ok && d.inode.isDir() {
-			a.dir = d.inode
+			a.dir, a.via = d.inode, d.via
 		}
 	}
 	return a
@@ -177,6 +188,7 @@ func (t *thread) on(a at, follow bool, f func(in *inode) int64) int64 {
 	} else if end.inode == nil {
 		return fail(unix.ENOENT)
 	}
+	t.via = end.via
 	return f(end.inode)
 }
 
@@ -197,6 +209,8 @@ func (t *thread) onAt(flags, known uint64, f func(in *inode) int64) int64 {
 func (t *thread) onDescriptor(f func(in *inode) int64) int64 {
 	if t.file(0) == nil {
 		return fail(unix.EBADF)
+	} else if d, ok := objectOf[*diskFile](t.file(0)); ok {
+		t.via = d.via
 	}
 	return f(t.p.m.nodeOf(t.file(0)))
 }

@@ -74,7 +74,7 @@ func (t *thread) writeWith(f *file, offset int64, flags uint64, spans []span) in
 	if flags&unix.O_DSYNC == 0 {
 		return native
 	}
-	return t.afterWrite(in, flags, t.withoutFlags())
+	return t.afterWrite(in, flags, at, t.withoutFlags())
 }
 
 // writeOffset returns where a write to the file of an argument begins.
@@ -97,12 +97,12 @@ func (t *thread) beforeWrite(d *diskFile, at, n int64) {
 	d.notify(unix.IN_MODIFY)
 }
 
-// afterWrite ends a write. With O_SYNC or O_DSYNC that is an fsync, which also makes the name of a new file durable.
-func (t *thread) afterWrite(in *inode, flags uint64, ret int64) int64 {
+// afterWrite ends a write. With O_SYNC or O_DSYNC it syncs its own pages, and also makes the name of a new file durable.
+func (t *thread) afterWrite(in *inode, flags uint64, at, ret int64) int64 {
 	if ret <= 0 || flags&unix.O_DSYNC == 0 {
 		return ret
 	}
-	return t.syncInode(in, func() int64 { return ret })
+	return t.syncPart(in, at, at+ret, func() int64 { return ret })
 }
 
 // writeBytes writes bytes of the supervisor to the regular file of an argument, and tells wrote how many it has taken.
@@ -138,7 +138,7 @@ func (t *thread) writeBytes(arg int, offset int64, b []byte, flags uint64, wrote
 		t.syscall(unix.SYS_LSEEK, t.arg[arg], uint64(at)+uint64(len(b)), unix.SEEK_SET)
 	}
 	wrote(len(b))
-	return t.afterWrite(in, flags, int64(len(b)))
+	return t.afterWrite(in, flags, at, int64(len(b)))
 }
 
 // sizeLimit returns the size up to which the process may write a file.

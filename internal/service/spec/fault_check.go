@@ -134,6 +134,9 @@ func (s *Spec) checkAction(f faults.Fault) error {
 		return errors.New("only a service's machine can lose a permission, as in: deny write to " + machines[len(machines)-1] + " for 60s")
 	case len(f.Left) == 1 && slices.Equal(f.Left, f.Right):
 		return errors.New("the two sides are the same; name two nodes, as in: cut " + machines[0] + " | rest for 5s")
+	case guest != nil && f.File.When != "":
+		return fmt.Errorf("on a service's machine, a fault can wait only for any sync or rename, and then takes one target. "+
+			"Write one fault for each machine, as in: %s %v before sync for 1s", f.Action, guest)
 	case guest != nil && !atEndpoint(f) && f.Right == nil && where.OfTarget(catalog.VirtualTime, f).Need != catalog.Nothing:
 		return fmt.Errorf("it can hit only a broker, such as n1, and not %v. A service's machine supports kill, power, stop, pause, stall, deny, clockahead, clockback, "+
 			"network faults such as cut, and some disk faults, such as fulldisk, failappend and failsync", guest)

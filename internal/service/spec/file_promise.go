@@ -1,6 +1,7 @@
 package spec
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -22,7 +23,9 @@ func (v value) promise(name string) *Promise {
 		v.statement(p)
 		return p
 	case !HasEffects(kind):
-		if !v.isNull() && !v.yes() {
+		if v.Kind != yaml.ScalarNode && len(v.Content) > 0 {
+			v.failf("%s takes no settings, so it can't have %s; write only its name", name, cmp.Or(v.Content[0].Value, "any"))
+		} else if !v.isNull() && !v.yes() {
 			v.failf("omit %s instead of setting it to false", name)
 		}
 		return p

@@ -71,6 +71,7 @@ func TestFlagsChangeTheValuesOfAFileOrAreRefusedByName(t *testing.T) {
 		{loaded + "promises: [no-crash-loop: false]", Flags{}, `same-result loops=true`},
 		{loaded, Flags{Promises: []string{"no-endless-rebalancing"}, Unless: []string{"brokers"}}, `same-result unless brokers; no-endless-rebalancing`},
 		{two, Flags{In: []string{"x"}, Value: "w"}, `port 0; load x w at 10; .*; once from x to p; --in excludes the input of "once from y to q"`},
+		{loaded + "promises: [linearizable: {unless: crashes}]", Flags{}, `linearizable takes no settings, so it can't have unless`},
 		{loaded, Flags{By: "value"}, `^--by: it needs a per-record guarantee`},
 		{loaded, Flags{Within: time.Minute}, `^--within: `},
 		{two, Flags{Out: "z"}, `^--out: .*several outputs, p and q`},

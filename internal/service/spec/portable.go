@@ -16,8 +16,11 @@ import (
 // This file gives programs the same surroundings on another computer, so that a replay is the same run there.
 
 // Root returns the root of the repository, or else the directory of the trial. The path has no links.
-func (s *Spec) Root() string {
-	dir, _ := filepath.Abs(s.Dir)
+func (s *Spec) Root() string { return RootOf(s.Dir) }
+
+// RootOf is Spec.Root for a trial in a directory.
+func RootOf(dir string) string {
+	dir, _ = filepath.Abs(dir)
 	if resolved, err := filepath.EvalSymlinks(dir); err == nil {
 		dir = resolved
 	}

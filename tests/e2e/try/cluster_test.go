@@ -105,6 +105,8 @@ func TestAPassSaysWhatTheHistoryLacks(t *testing.T) {
 	t.Parallel()
 	code, output := tryStore(t, withClient, "never-rejoins", "--faults=1s kill store-2 for 1s")
 	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{level: gap, code: client-stopped-succeeding, text: '~process 1'}]")
+	code, output = tryStore(t, withClient, "loses-a-key", "--faults=1s kill store-1 for 1s")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{level: gap, code: client-stopped-succeeding, text: '~on k1'}]")
 	code, output = tryStore(t, withClient, "omits-results", "--faults=1s kill store-2 for 1s")
 	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{level: gap, code: result-missing}]")
 	code, output = tryStore(t, withClient, "overwrites", "--faults=1s power store-1 after ack for 1s")
@@ -127,6 +129,12 @@ func TestAPowerFailureOfAllInstancesLosesAnUnsyncedWrite(t *testing.T) {
 	t.Parallel()
 	code, output := tryStore(t, withClient, "no-sync", "--situations=sequences")
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: not-linearizable, events: [{kind: fault, fault: '~^power'}]}")
+}
+
+func TestAPowerFailureBeforeEachFsyncLosesAFileThatIsRewrittenInPlace(t *testing.T) {
+	t.Parallel()
+	code, output := tryStore(t, withClient, "rewrites-in-place", "--situations=store: each instance loses power before an fsync, and store-1 last")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: not-linearizable}")
 }
 
 // depends_on must not hide the bug by syncing the store's volume.

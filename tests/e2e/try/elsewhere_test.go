@@ -49,7 +49,7 @@ func TestTryReplaysAFailureFromAnotherProcessorByItsSituation(t *testing.T) {
 func TestAReplayTravelsToOtherCheckouts(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
-	script := "echo \"in $PWD with $LANG\"; echo ${#HOME}; . ~/profile; . ./habits; exec " + trials.App(t) + " " + testapp.Service + " ${WORDS-$HABITS}"
+	script := "echo \"in $PWD with $LANG\"; echo ${#HOME}; . ~/profile; . ${0%/*}/habits; exec " + trials.App(t) + " " + testapp.Service + " ${WORDS-$HABITS}"
 	checkout := func(name, habits string) string {
 		dir := filepath.Join(trytest.Must(filepath.EvalSymlinks(t.TempDir())), name)
 		trytest.Must(0, errors.Join(os.MkdirAll(dir, 0o777), os.WriteFile(dir+"/run.sh", []byte(script), 0o666), os.WriteFile(dir+"/habits", []byte("HABITS="+habits), 0o666)))
@@ -69,7 +69,7 @@ func TestAReplayTravelsToOtherCheckouts(t *testing.T) {
 		return code, stderr + stdout
 	}
 	first := checkout("a", "commit-first")
-	code, output := try(first, []string{"LANG=C"}, "--in=orders", "--out=invoices", "--situations=app: kill after commit", "--", "sh", "run.sh")
+	code, output := try(first, []string{"LANG=C"}, "--in=orders", "--out=invoices", "--situations=app: kill after commit", "--", "sh", first+"/run.sh")
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, lostOrder)
 	recorded := "--recorded=" + first + "/simrun-try/run.json"
 
@@ -80,6 +80,9 @@ func TestAReplayTravelsToOtherCheckouts(t *testing.T) {
 
 	code, output = try(second, []string{"WORDS="}, recorded)
 	trytest.ExpectJSON(t, code, output, cli.ExitStuck, "occurredAgain: false, remarks: [{code: replay-differs, text: '~variables differ: WORDS$'}]")
+
+	code, output = try(checkout("fixed", ""), nil, recorded)
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{level: gap, code: replay}]")
 
 	trytest.Must(0, os.WriteFile(first+"/habits", []byte("HABITS="), 0o666))
 	code, output = try(first, nil, recorded)

@@ -108,7 +108,9 @@ func (c *Checker) Finish() (v ruling.Ruling) {
 	if len(c.w.Faults()) > 0 {
 		since := max(c.w.Calmed(), c.w.Now()-finalReads)
 		if v = c.awaitProgress(since); !v.Failed() {
-			v.Gaps = c.awaitProcesses(since)
+			if v.Gaps = c.awaitProcesses(since); v.Gaps == nil {
+				v.Gaps = c.awaitClasses()
+			}
 		}
 	}
 	v.Gaps = slices.Concat(v.Gaps, c.gaps, c.readinessGaps(), c.kindGaps(), c.crashGaps())

@@ -122,3 +122,31 @@ func TestAProcessThatReplacesAnotherCountsOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatStopsSucceedingHasLapsed(t *testing.T) {
+	const before = "a ok write x 1; b ok write y 1; a ok read y 1; b ok read x 1; a ok cas x [1,2]"
+	for _, c := range []struct{ before, after, want string }{
+		{before, "a fail write x 3; a ok write x 3; b ok read x 3", ""},
+		{before, "a ok write y 3; b fail write y 4; b ok read y 3", "write b"},
+		{before, "a ok read x 2; b ok read x 2; a info read y", "read y"},
+		{before, "a fail cas x [2,3]; b fail cas x [2,4]", "cas"},
+		{before, "a fail cas x [1,3]", ""},                                                     // it expects an outdated value
+		{before, "b info write x 3; b ok write x 4; b info write x 5; a fail cas x [4,6]", ""}, // it may do so
+		{"a ok write x 1; b fail write x 2", "b ok write x 3; a fail write x 4", ""},           // only the leader accepts writes
+	} {
+		var lines []string
+		for op := range strings.SplitSeq(c.before+"; "+c.after, "; ") {
+			w := strings.Fields(op)
+			lines = append(lines, w[0]+" invoke "+strings.Join(w[2:], " "), op)
+		}
+		h, err := record(lines...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		faults := time.Duration(2*len(strings.Split(c.before, ";"))) * time.Millisecond
+		got := xslices.Map(h.lapses(faults, faults), func(l lapse) string { return strings.TrimSpace(l.f + " " + l.key + l.process) })
+		if strings.Join(got, ", ") != c.want {
+			t.Errorf("%s: %q, want %q", c.after, got, c.want)
+		}
+	}
+}

@@ -90,6 +90,8 @@ func primary(w http.ResponseWriter, r *http.Request, restarted bool) {
 		}
 		polled = time.Now()
 		_ = json.NewEncoder(w).Encode(data)
+	case bug == "loses-a-key" && restarted && key == "k1":
+		w.WriteHeader(http.StatusServiceUnavailable)
 	case r.Method == http.MethodGet && !demoted.IsZero() && time.Now().After(demoted): // it has dropped its data
 	case r.Method == http.MethodGet:
 		fmt.Fprint(w, data[key])
@@ -102,6 +104,13 @@ func primary(w http.ResponseWriter, r *http.Request, restarted bool) {
 }
 
 func save() {
+	if bug == "rewrites-in-place" {
+		f, _ := os.Create("data/state")
+		_ = json.NewEncoder(f).Encode(data)
+		_ = f.Sync()
+		f.Close()
+		return
+	}
 	f, _ := os.Create("data/next")
 	_ = json.NewEncoder(f).Encode(data)
 	if bug != "no-sync" {
