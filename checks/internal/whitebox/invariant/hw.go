@@ -37,12 +37,15 @@ func (c *Checker) onHW(n int, f *view.HWMoved) {
 	if !f.Leader && f.To > f.From && p.current(f.LeaderEpoch) {
 		c.checkFollowed(n, p, f)
 	}
-	if f.Leader && r.forgotExpansion && r.leadsUnregistered() && c.f.Excuse(weakness.UnregisteredLeader, "W3") {
+	if !f.Leader || f.To <= f.From {
+		return
+	}
+	if r.forgotExpansion && r.leadsUnregistered() && c.f.Excuse(weakness.UnregisteredLeader, "W3") || c.leadsWithoutRecords(p, r) {
 		r.unbackedHW = f.To
 		return
 	}
 	// After a move to another volume a leader restores its high watermark, and may commit more at once.
-	if f.Leader && f.To > f.From && !c.leadsWithoutRecords(p, r) && (!c.justCopied(r) || p.current(f.LeaderEpoch) && f.To > p.trueHW) {
+	if !c.justCopied(r) || p.current(f.LeaderEpoch) && f.To > p.trueHW {
 		c.advanced(n, p, r, f)
 	}
 }

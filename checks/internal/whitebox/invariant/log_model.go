@@ -95,7 +95,7 @@ type replica struct {
 	overwritten          checks.Range // offsets at which such a leader has replaced records that it had lost
 	wrongEpochs          bool         // such a leader has begun its epoch below the end of an earlier one
 	forgotExpansion      bool         // it leads unregistered and alone, while an ISR expansion of its previous process may succeed
-	unbackedHW           int64        // its high watermark as such a leader, which commits nothing until it is elected again
+	unbackedHW           int64        // its high watermark as an unregistered leader, which commits nothing until it is elected again
 	matchedBeforeLoss    int64        // match before a loss ended the era; its election restores these records
 	withdrawn            bool         // the leader has withdrawn its proposal to add the replica to the ISR, and hasn't counted it since
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"trial/checks"
+	"trial/checks/bytes"
 	"trial/checks/internal/bytestest"
 	"trial/engine"
 	"trial/engine/kafka/view"
@@ -142,11 +143,38 @@ func TestAnUnregisteredLeaderForgetsItsISRExpansion(t *testing.T) {
 		}
 	}
 
+	for checkpoint, want := range map[string][]string{"0\n1\nt 0 2\n": nil, "0\n1\nt 0 3\n": {"W23"}} {
+		w := restartsAlone(true)
+		w.OnStored(&StoredFile{At: w.at, Node: 1, Path: bytes.HighWatermarks, Data: []byte(checkpoint), Synced: int64(len(checkpoint))})
+		if got := w.broken(t); !slices.Equal(got, want) {
+			t.Errorf("it stores %q: broken rules %v, want %v", checkpoint, got, want)
+		}
+	}
+
 	w := restartsAlone(true) // the request was lost
 	w.isr(1, 1, 1)
 	w.lead(1, 1)
 	if got := w.broken(t); got != nil || w.part().trueHW != 2 {
 		t.Errorf("after its next election: broken rules %v, committed up to %d", got, w.part().trueHW)
+	}
+}
+
+func TestAnUnregisteredLeaderThatLacksRecordsKeepsItsHighWatermarkAsAFollower(t *testing.T) {
+	w := newWorld(checks.Config{Topics: []checks.Topic{{Name: "t", Replication: 3, MinISR: 1}}})
+	w.replicated(1, 0, 2, 3)
+	w.append(0, 1)
+	w.OnKill(w.at, 1)
+	w.isr(2, 1, 2)
+	w.lead(2, 1)
+	w.append(1, 2)
+	w.advance(2, 1, 2, 2)
+	w.reopen(1, false)
+	w.fact(1, view.Weakness{Kind: weakness.UnregisteredLeader, TP: tp, Replica: 1})
+	w.fact(1, view.BecameLeader{TP: tp, Start: 2, ISR: []int32{1}, Epochs: []view.EpochStart{{}}})
+	w.advance(1, 0, 2, 1)
+	w.follow(1, 2, 1)
+	if got := w.broken(t); got != nil {
+		t.Errorf("broken rules %v", got)
 	}
 }
 
