@@ -46,7 +46,7 @@ func figures(t *testing.T) []string {
 		independent("unsafe designs found") + " unsafe designs",
 		independent("application bugs found") + " application bugs",
 		independent("broker bugs found") + " broker bugs",
-		independent("failing seeds on the unchanged engine") + " fresh seeds",
+		cell(t, "batch", "`simrun run`", "failing seeds, before any fix") + " fresh seeds",
 		fmt.Sprintf("[%.1f–%.0f CPU minutes]", slices.Min(small), math.Ceil(slices.Max(small))),
 		fmt.Sprintf("%.0f–%.0f for Node and the JVM", math.Floor(slices.Min(large)), math.Ceil(slices.Max(large))),
 	}

@@ -133,7 +133,7 @@ func TestEachEndOfARunHasItsVerdict(t *testing.T) {
 		text, junit string
 	}{
 		{world.Outcome{Rounds: 1, Passed: 1}, Pass, "^seed 0: 1 round.*\nPASS: " + keptPromise + "; no-crash-loop\n", "^$"},
-		{world.Outcome{Rounds: 1, Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: promise.Failure{Promise: keptPromise, Headline: "lost", Story: promise.Story{Facts: []string{"story"}}, Advice: promise.Advice{Text: "wait"}}}}}, Fail, "^FAIL: lost\nfix: +wait\n  story\n", "^failure: lost\nskipped"},
+		{world.Outcome{Rounds: 1, Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: promise.Failure{Promise: keptPromise, Headline: "lost", Story: promise.Story{Facts: []promise.Remark{{Text: "story"}}}, Advice: promise.Advice{Text: "wait"}}}}}, Fail, "^FAIL: lost\nfix: +wait\n  story\n", "^failure: lost\nskipped"},
 		{world.Outcome{Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: promise.Failure{Headline: "it ends"}, Suspect: []string{"db"}}}}, Broken, "does not work even without faults: it ends.*no AIO", "failure: it ends"},
 		{world.Outcome{Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: promise.Failure{Kind: promise.Lost, Promise: keptPromise, Headline: "lost"}}}}, Fail, "^FAIL: lost\nreplay: [^\n]*--faults none", "^failure: lost"},
 		{world.Outcome{Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: promise.Failure{Promise: keptPromise, Headline: "lost"}, Excerpt: ruling.Excerpt{Machine: "app-1", To: time.Second}}}}, Fail,

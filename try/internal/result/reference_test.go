@@ -15,7 +15,7 @@ func TestAnErrandRunsOnceAndKeepsItsFailure(t *testing.T) {
 	c := &Reader{w: world.New(t.Context(), world.Config{}), refs: &References{}, play: func(e Errand) (*Reference, *world.Outcome) {
 		runs++
 		if e.Seed == 2 {
-			return nil, &world.Outcome{Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: promise.Failure{Headline: "app-1 has ended", Story: promise.Story{Facts: []string{"its story"}}}}}}
+			return nil, &world.Outcome{Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: promise.Failure{Headline: "app-1 has ended", Story: promise.Story{Facts: []promise.Remark{{Text: "its story"}}}}}}}
 		}
 		return &Reference{chatty: true}, &world.Outcome{}
 	}}
