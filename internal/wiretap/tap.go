@@ -43,7 +43,7 @@ type Tap struct {
 	// ValueOf returns the part of a value on the wire that the application has written. By default that is all of it.
 	ValueOf func([]byte) []byte
 	// Values has the keys and values of the kept batches. It may be shared with the rest of a run.
-	Values *intern.Table
+	Values interface{ Bytes([]byte) []byte }
 	// OnResponse, if not nil, is called after each frame that a client receives.
 	OnResponse func(at clock.Instant)
 	// OnEvent, if not nil, gets each new event of History. OnDelivery follows it for Delivered, with bytes that it must not keep.

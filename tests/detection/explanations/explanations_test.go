@@ -94,8 +94,18 @@ var sample = []string{"fetch-error", "pool-commit", "split-event", "try-blackout
 func TestASample(t *testing.T) {
 	const casesEach = 3
 	b, total := benchOf(t), tally{}
-	for _, s := range xslices.Filter(services, func(s service) bool { return slices.Contains(sample, s.name) }) {
-		for _, r := range failingReports(t, b, s, spread(b.cases(t, s), casesEach)) {
+	chosen := xslices.Filter(services, func(s service) bool { return slices.Contains(sample, s.name) })
+	reports := make([][]report, len(chosen))
+	t.Run("replays", func(t *testing.T) {
+		for i, s := range chosen {
+			t.Run(s.name, func(t *testing.T) {
+				t.Parallel()
+				reports[i] = failingReports(t, b, s, spread(b.cases(t, s), casesEach))
+			})
+		}
+	})
+	for i, s := range chosen {
+		for _, r := range reports[i] {
 			total.add(s, r)
 		}
 	}
