@@ -8,6 +8,7 @@ import (
 	"trial/faults/catalog"
 	"trial/internal/phrase"
 	"trial/internal/service"
+	"trial/internal/service/search"
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
@@ -19,10 +20,10 @@ const (
 	// discovery, with firstRest, outlasts the 10s in which Redis Sentinel finds the replicas. Before that it can't fail over.
 	discovery = 6 * time.Second
 	// afterIsolation is for an instance that was replaced without knowing it. It may serve clients for a while, and then drop their writes.
-	// A one-way partition would show the same, so it gets the shorter time.
+	// The scenarios with a one-way or a shorter partition would show the same as the long one, so they get the shorter time.
 	afterIsolation = 32 * time.Second
-	// afterOtherFaults is for an instance that has restarted, and joins the others at their next periodic check.
-	afterOtherFaults = 12 * time.Second
+	// afterOtherFaults is for an instance that has restarted, and rejoins the others.
+	afterOtherFaults = 8 * time.Second
 )
 
 func hasCluster(m *service.Map) bool {
@@ -47,9 +48,10 @@ func (r *run) watchCluster() {
 	}
 	var end time.Duration
 	for _, in := range r.w.Injector.Injections {
+		isolates := in.Action == faults.Pause || catalog.Of(in.Action).Group == catalog.Network && !in.OneWay
 		switch {
 		case len(in.Hits) == 0 || !slices.ContainsFunc(machines, in.Hits[0].Names):
-		case in.Action == faults.Pause || catalog.Of(in.Action).Group == catalog.Network && !in.OneWay:
+		case isolates && (r.a.Length != search.BriefRounds || time.Duration(in.For) > afterIsolation):
 			end = r.w.Calmed() + afterIsolation
 		default:
 			end = max(end, r.w.Calmed()+afterOtherFaults)
