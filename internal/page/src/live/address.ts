@@ -7,14 +7,17 @@ import type { Session } from './session.ts';
 const pause = 400;
 
 /** The link in the address, or '' for an anchor of the page. */
-const linkInAddress = (): string => location.hash.includes('=') ? location.hash.slice(1) : '';
+const linkInAddress = (hash = location.hash): string => hash.includes('=') ? hash.slice(1) : '';
 
 const withoutTime = (link: string): string => link.replace(/&at=.*/, '');
 
 /** Returns a function to call after each change of the session. */
 export function followAddress(session: Session): () => void {
   let opened = false, waits = false;
-  addEventListener('hashchange', () => { if (linkInAddress()) session.send({ link: linkInAddress() }); });
+  addEventListener('hashchange', (e) => {
+    const link = linkInAddress(new URL(e.newURL).hash); // write may have replaced the address before this event
+    if (link) session.send({ link });
+  });
   const open = (s: State) => {
     opened = true;
     // The session of simrun play outlives a reload, and needs no replay then.
