@@ -32,7 +32,7 @@ var dimensions = []struct {
 
 const goTests = "tests/benchmarks/growth/testdata/orders"
 
-// An executor builds its program, and returns a function that makes the command for a size.
+// An executor builds its program, and returns a function that makes the command for a size, or nil if it refuses that size.
 var executors = []struct {
 	name  string
 	build func(*testing.B) func(Size) *exec.Cmd
@@ -57,6 +57,9 @@ func BenchmarkGrowth(b *testing.B) {
 				var before cost
 				for _, n := range d.sizes {
 					name := fmt.Sprint(d.name, "=", n)
+					if command(ParseSize(b, name)) == nil {
+						continue
+					}
 					b.Run(name, func(b *testing.B) { before = measure(b, command, ParseSize(b, name), before) })
 				}
 			}
@@ -106,9 +109,9 @@ func replay(b *testing.B) func(Size) *exec.Cmd {
 			fmt.Fprintf(&plan, "do 1s consumer billing-%d group.id=billing topics=%s auto.offset.reset=earliest\n", i+1, strings.Join(s.TopicNames(), ","))
 		}
 		fmt.Fprintln(&plan, "do 1s producer shop acks=all")
-		const sends = 200
+		sends := max(20, s.Topics) // each line has a value, and a plan at most 4 MiB
 		for i := range sends {
-			fmt.Fprintf(&plan, "do %dms send shop %s count=%d value=%s\n", 1000+i*90, s.TopicNames()[i%s.Topics], s.Records/sends, s.Value(i))
+			fmt.Fprintf(&plan, "do %dms send shop %s count=%d value=%s\n", 1000+i*18_000/sends, s.TopicNames()[i%s.Topics], s.Records/sends, s.Value(i))
 		}
 		fmt.Fprintln(&plan, "faults\n8s kill leader of orders-0 for 3s")
 		usertest.Must(b, os.WriteFile(file, []byte(plan.String()), 0o666))
@@ -120,12 +123,15 @@ func replay(b *testing.B) func(Size) *exec.Cmd {
 func try(b *testing.B) func(Size) *exec.Cmd {
 	simrun, app := suite.Simrun(b), suite.Build(b, "tests/internal/app")
 	return func(s Size) *exec.Cmd {
-		faults := "3s kill app-1 for 1s"
+		faults, rate := "3s kill app-1 for 1s", float64(s.Records)/SendFor.Seconds()
+		if rate > 1000 { // try's limit
+			return nil
+		}
 		if s.Idle > 0 {
 			faults += fmt.Sprintf("; 5s silence for %.0fs", s.Idle.Seconds())
 		}
 		cmd := exec.Command(simrun, "try", "--jobs=1", "--artifacts=", "--in=orders", "--out=invoices", "--faults="+faults,
-			fmt.Sprint("--partitions=", s.Partitions), fmt.Sprint("--replicas=", s.Consumers), fmt.Sprint("--rate=", float64(s.Records)/SendFor.Seconds()),
+			fmt.Sprint("--partitions=", s.Partitions), fmt.Sprint("--replicas=", s.Consumers), fmt.Sprint("--rate=", rate),
 			"--value={{id}} "+s.Value(0))
 		for _, topic := range s.TopicNames()[1:] {
 			cmd.Args = append(cmd.Args, "--topic="+topic)
