@@ -19,7 +19,7 @@ func (p *Panel) Excuse(k weakness.Kind, rule string) bool {
 func (p *Panel) Forgot(partition string) bool { return p.invariants.Forgot(partition) }
 
 // MayStayPrepared reports whether a known Kafka weakness can leave a transaction stuck in PrepareCommit or PrepareAbort, because
-// partitions reject its markers. The rule then requires no progress of that transactional id.
+// partitions reject its markers. The given rule then doesn't require that transaction to complete.
 func (p *Panel) MayStayPrepared(id, rule string) bool { return p.invariants.MayStayPrepared(id, rule) }
 
 // Misaligned counts the replicas of a partition that an unregistered leader has left unable to fetch.

@@ -130,9 +130,9 @@ func (l *lister) cluster() {
 			l.require(row.rank, row.family, fill.Replace(row.name), "%s", fill.Replace(row.faults))
 		}
 	}
-	for i := range all {
-		if syncs(l.of) {
-			l.require(likely, Sequences, "each instance loses power before an fsync, and "+all[i]+" last", "%s", powerBeforeSyncs(all, all[i]))
+	if syncs(l.of) {
+		for _, last := range all {
+			l.require(likely, Sequences, "each instance loses power before an fsync, and "+last+" last", "%s", powerBeforeSyncs(all, last))
 		}
 	}
 	inTurn := func(fault string, gap clock.Duration) string {

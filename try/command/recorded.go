@@ -58,8 +58,8 @@ func (t *tryCommand) moveToCheckout(f *pflag.FlagSet, args []string, record repo
 	})
 }
 
-// completeLine takes the command line from the record, unless it chooses its own faults, as a replay line does. Given flags and
-// arguments replace the saved ones.
+// completeLine fills in flags and arguments from run.json; those that the user gave take precedence. It does nothing if the user
+// chose the faults, as the replay command in a report does.
 func (t *tryCommand) completeLine(f *pflag.FlagSet, args []string) ([]string, error) {
 	if t.Recorded == "" || firstGiven(f, "faults", "situations", "rounds", "for") != "" {
 		return args, nil

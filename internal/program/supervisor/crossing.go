@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// crossing is a step of a path into a directory from another one than its parent, as into a bind mount; see FixedPaths. A working
-// directory or a descriptor remembers it, so that ".." leads back and getcwd returns the path that the program has taken.
+// crossing records that path resolution entered a directory through a bind mount; see FixedPaths. Working directories and file
+// descriptors keep it, so that ".." resolves to the mount point's parent and getcwd returns the path through the mount point.
 type crossing struct {
 	from, to     *inode
 	own, spelled string    // the path of to, and the one that has led there
@@ -26,7 +26,7 @@ func (c *crossing) step(dir *inode, name string, in *inode) (*inode, *crossing) 
 	return in, &crossing{dir, in, in.path(), path.Join(c.spell(dir.path()), name), c}
 }
 
-// spell returns a path as a program sees it that has come this way.
+// spell rewrites a path below the mounted directory to the same path below the mount point.
 func (c *crossing) spell(name string) string {
 	if c == nil || !strings.HasPrefix(name+"/", c.own+"/") {
 		return name
@@ -34,7 +34,7 @@ func (c *crossing) spell(name string) string {
 	return c.spelled + name[len(c.own):]
 }
 
-// targetOf returns the target of a symbolic link. That of a link of the host stays on its side of the crossing.
+// targetOf returns the target of a symbolic link. For a link on the host, a target inside the mount is rewritten by spell.
 func (c *crossing) targetOf(link *inode) string {
 	if link.host == "" {
 		return link.target

@@ -11,8 +11,8 @@ import (
 // and so its schedule.
 //
 // The real path is the same directory, as with a bind mount, so it keeps working. A command's arguments and variables get the fixed
-// path, and all that Trial reports gets the real one back. Programs also reach the project's neighbours by cutting the end off a path,
-// as Node does to find node_modules. So each parent of the fixed path shows the entries of the real parent.
+// path, and Trial's reports show the real one. Programs also search parent directories, as Node does for node_modules.
+// So each parent of the fixed path lists the entries of the real parent.
 //
 // A nil *FixedPaths changes no path.
 type FixedPaths struct {

@@ -30,7 +30,7 @@ func (p *FixedPaths) AddHome(dir string) {
 	}
 }
 
-// AddSpelling lets a path that leads through links to a moved folder be replaced, too.
+// AddSpelling registers an alias: a path that reaches a folder through symbolic links. It is rewritten to the fixed path, too.
 func (p *FixedPaths) AddSpelling(dir string) {
 	if real, err := filepath.EvalSymlinks(dir); err == nil && real != dir && p.Fixed(real) != real {
 		p.links = append(p.links, Mount{dir, p.Fixed(real)})

@@ -90,7 +90,7 @@ func (t *thread) msync() int64 {
 	return t.syncMapped(t.arg[0], t.arg[0]+t.arg[1])
 }
 
-// syncMapped makes the pages durable that are mapped between two addresses.
+// syncMapped implements msync: it flushes the file pages that are mapped in an address range.
 func (t *thread) syncMapped(from, to uint64) int64 {
 	for from < to {
 		m := t.p.mappingAt(from)

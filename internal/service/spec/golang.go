@@ -96,5 +96,5 @@ func (s *Spec) instrumentGo(paths *supervisor.FixedPaths) {
 	}
 }
 
-// InstrumentForDebugger builds the watched Go programs again, for machines that have the project at its real path.
+// InstrumentForDebugger rebuilds the instrumented Go programs with real source paths, which services keep under --debug.
 func (s *Spec) InstrumentForDebugger() { s.instrumentGo(nil) }

@@ -68,7 +68,7 @@ func (h *history) lapses(before, since time.Duration) (all []lapse) {
 			}
 		}
 	}
-	// A process that never got through may be tied to an instance that serves only while it leads. Then each failover stops another one.
+	// If a client process never succeeded, the store may serve only at its leader. After a failover, another process then rightly fails.
 	needsLeader := func(f string) bool {
 		return slices.ContainsFunc(refused, func(k class) bool { return !worked[k] && (k.f == f || k.f == write && f == cas) })
 	}

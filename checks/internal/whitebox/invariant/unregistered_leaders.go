@@ -23,7 +23,7 @@ func (p *partition) commitsNothing(r *replica) bool {
 	return r.leadsUnregistered() && (r.match < p.trueHW || r.forgotExpansion)
 }
 
-// mayExpand reports whether a new leader's metadata lacks the result of a proposal to add a replica to the ISR.
+// mayExpand reports whether an AlterPartition request that expands the ISR may still be in flight when a broker becomes leader.
 func (p *partition) mayExpand(f *view.BecameLeader) bool {
 	return len(p.proposed.Added) > 0 && p.proposed.LeaderEpoch == f.LeaderEpoch && p.proposed.PartitionEpoch >= f.PartitionEpoch
 }
