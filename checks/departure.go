@@ -37,7 +37,7 @@ const (
 func (r Reason) Unclean() bool { return r >= RegisteredLate }
 
 var reasonTexts = [...]string{
-	NotNeeded:          "was outside the ISR at %v, when that had min.insync.replicas members",
+	NotNeeded:          "stopped being eligible at %v, because it was out of sync while min.insync.replicas other replicas were in sync",
 	Reassigned:         "was removed by a reassignment at %v",
 	MinISRChanged:      "left the ELR at %v, when a change of min.insync.replicas cleared it",
 	PassedOver:         "was unavailable for the unclean election at %v",

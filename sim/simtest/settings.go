@@ -65,7 +65,7 @@ func (r *runner) settings(a attempt) string {
 	all, head := r.cfg.differences(&a.plan), "config: this run used "
 	if a.needs != nil {
 		all = slices.DeleteFunc(all, func(s rounds.Difference) bool { return !slices.Contains(a.needs, s.Name()) })
-		head = "config: the failure needs "
+		head = "config: needed to reproduce this, but not necessarily wrong: "
 	}
 	if len(all) == 0 || a.needs == nil && !r.live {
 		return ""

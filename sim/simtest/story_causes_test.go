@@ -71,6 +71,22 @@ func TestABlackoutNamesAllBrokersAndSuggestsFlushing(t *testing.T) {
 	hasInOrder(t, o.story, "flush.messages=1", "FAULT: brokers n1, n2 and n3 lose power")
 }
 
+func TestALossNamesReplicasThatShareARack(t *testing.T) {
+	cfg := Config{Topics: []Topic{{Name: "orders"}}, Lossless: true, Brokers: 3, Racks: []string{"a", "b"},
+		Set: map[string]string{"min.insync.replicas": "2", "replica.lag.time.max.ms": "2000"}}
+	o, _ := runTold(t, cfg, 1, func(c *Cluster) {
+		c.Stop("n2")
+		c.RunFor(10 * time.Second)
+		shop := c.Producer("shop")
+		shop.SendEvery(10*time.Millisecond, 50, "orders", func(int) (string, string) { return "", "order" })
+		c.Await(shop.Settled())
+		c.Fault("power zone a for 1s")
+		c.RunFor(2 * time.Second)
+		c.Calm()
+	})
+	hasInOrder(t, o.story, "n1 and n3 share rack a")
+}
+
 func TestALossWithOneInSyncReplicaNamesTheSetting(t *testing.T) {
 	cfg := Config{Topics: []Topic{{Name: "orders"}}, Lossless: true, Set: map[string]string{"min.insync.replicas": "1", "replica.lag.time.max.ms": "2000"}}
 	o, _ := runTold(t, cfg, 1, func(c *Cluster) {

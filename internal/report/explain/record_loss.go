@@ -1,10 +1,12 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"trial/checks"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -48,10 +50,21 @@ func (l *life) why() string {
 	case len(failed) > 0 && onlyPower:
 		then := chosen(len(kept) > 0, fmt.Sprintf(". Then n%d became the leader without the record", x.Leader), "")
 		then += chosen(len(kept) > 0 && x.Others() != "", ". "+x.Others(), "")
-		return fmt.Sprintf(". Kafka allows that: it acknowledges records before they are flushed to disk, and %s lost power before the flush%s. The topic config flush.messages=1 prevents this%s",
-			brokers(failed), then, chosen(x.Advice() != "", "; or "+x.Advice(), ""))
+		return fmt.Sprintf(". Kafka allows that: it acknowledges records before they are flushed to disk, and %s lost power before the flush%s%s. The topic config flush.messages=1 prevents this%s",
+			brokers(failed), then, l.sharedRack(failed), chosen(x.Advice() != "", "; or "+x.Advice(), ""))
 	}
-	return fmt.Sprintf(". Kafka allows that (case %s): %s", x.Case, x.Explanation())
+	return fmt.Sprintf(". Kafka allows that (case %s): %s", x.Case, x.Explanation()) + l.sharedRack(failed)
+}
+
+// sharedRack names the replicas that have lost the record in one rack, as a further sentence, or returns "".
+func (l *life) sharedRack(failed []int32) string {
+	rackOf := func(id int32) string { return cmp.Or(l.r.Plan.Node(id).Zone, l.r.Plan.Node(id).Rack) }
+	for _, id := range failed {
+		if same := xslices.Filter(failed, func(other int32) bool { return rackOf(other) == rackOf(id) }); len(same) > 1 && rackOf(id) != "" {
+			return fmt.Sprintf(". The replicas on %s share rack %s, so they can fail together; give each replica its own rack", brokers(same), rackOf(id))
+		}
+	}
+	return ""
 }
 
 // uncleanBy names the config only if the topic was created with it. An administrator can also request an unclean election.

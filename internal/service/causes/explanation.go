@@ -97,7 +97,7 @@ type Entry struct {
 	Word    string
 	Named   bool   // the sentence of a delivery names its record, and doesn't say "it"
 	Tries   int    // of an attempt: how many there were, up to this one
-	Part    [2]int // of one of several outputs: its number, and how many there should be
+	Part    [2]int // of one of several outputs: its number, and how many there should be; of a count: how many were examined
 
 	culprit string
 }

@@ -235,7 +235,7 @@ func (t *lossRules) early(proof Proof) Claim {
 	why := claim(EarlyCommit, maps.Clone(proof))
 	why.Proof["rerun"] = noteIf(t.Rerun == ledger.RerunProcessed)
 	if r.Others > 0 {
-		why.Proof["others"] = note(ledger.Event{Kind: ledger.Observed, Count: r.Others})
+		why.Proof["others"] = &Entry{Event: ledger.Event{Kind: ledger.Observed, Count: r.Others}, Part: [2]int{r.Others, r.Among}}
 	}
 	switch stop := t.Interruption; {
 	case stop != nil && stop.Time() < r.At:

@@ -17,9 +17,10 @@ type Release struct {
 	Machine string
 	// At is when it was sent, Effective when it took effect, and Confirmed when the machine learned that.
 	At, Effective, Confirmed time.Duration
-	// Early says that the work on the record went on after it. Others counts the other records that prove so.
-	Early  bool
-	Others int
+	// Early says that the work on the record went on after it. Others counts the other records that prove so. Among is
+	// the number of records that were examined for that, or 0 if all were.
+	Early         bool
+	Others, Among int
 
 	// Only of a commit:
 	Commit  *ClientEvent
@@ -117,7 +118,11 @@ func (x *Loss) findEarly(interrupted time.Duration, releaseOf func(Record) *Rele
 		return
 	}
 	var longest time.Duration
-	for _, r := range x.neighbours(x.Record) {
+	neighbours := x.neighbours(x.Record)
+	if len(neighbours) == mostCompared {
+		own.Among = mostCompared
+	}
+	for _, r := range neighbours {
 		if id, _ := ForeignID(r, x.Input); id != "" {
 			if lag := releaseOf(r).lag(x.AttemptsFor(r, id)); lag > 0 {
 				own.Others, longest = own.Others+1, max(longest, min(lag, Recently))

@@ -88,7 +88,7 @@ func field(e *causes.Entry, name string) string {
 	case "often":
 		return either(e.Tries > 2, phrase.Count(e.Tries, "time"), "twice")
 	case "records":
-		return phrase.Count(e.Count, "other record")
+		return either(e.Part[1] > 0, fmt.Sprintf("%d of the %d nearest records", e.Count, e.Part[1]), phrase.Count(e.Count, "other record"))
 	case "part":
 		return fmt.Sprintf("%d of %d", e.Part[0], e.Part[1])
 	case "outcome":

@@ -41,7 +41,7 @@ func (p *Plan) checkAssignment(a Assignment, count int32) error {
 	for _, replicas := range a {
 		named := xslices.Count(hosts, func(id int32) bool { return slices.Contains(replicas, id) })
 		if len(replicas) != int(count) || named != int(count) {
-			return fmt.Errorf("%v: with replicas=%d, name that many different brokers from %v", Assignment{replicas}, count, Assignment{hosts})
+			return fmt.Errorf("the replica list %v must have %d different brokers, because the topic has replicas=%d; the broker ids are %v", Assignment{replicas}, count, count, hosts)
 		}
 	}
 	return nil

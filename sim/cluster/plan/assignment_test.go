@@ -22,10 +22,10 @@ func TestAnAssignmentStartsOverAndReadsBack(t *testing.T) {
 func TestWrongReplicasAreRefused(t *testing.T) {
 	for lines, want := range map[string]string{
 		" assignment=1:1":                           "different brokers",
-		" assignment=1:2,1:4":                       "1:4: with replicas=2",
+		" assignment=1:2,1:4":                       "1:4 must have 2 different",
 		" assignment=1:2:3":                         "different brokers",
 		" assignment=n1:n2":                         "not a list of broker ids",
-		" assignment=1:2\nnode n1 roles=controller": "different brokers from 2:3",
+		" assignment=1:2\nnode n1 roles=controller": "the broker ids are [2 3]",
 		"\ndo 5s reassign t-3 1:2":                  "no partition t-3",
 		"\ndo 5s reassign t-0 1":                    "different brokers",
 		"\ndo 5s reassign t-0 1:2,2:3":              "for example",
