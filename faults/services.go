@@ -13,6 +13,15 @@ type Services interface {
 	Services() []string
 }
 
+// Instance returns a target like "service K", but for the machine with a name. Its text is that name. Unlike a plain name, it is
+// valid before the machine exists.
+func Instance(name string) Target { return Target{Node: Service, Of: name} }
+
+// InstanceName returns the name of a target from Instance.
+func (t Target) InstanceName() (name string, ok bool) {
+	return t.Of, t.Node == Service && t.Of != "" && !isServiceNumber(t.Of)
+}
+
 // service returns the machine that the target "service K" means: the K-th one in the order of their
 // names, counted from 1. If there are fewer than K, the count starts again at the first one. So a
 // schedule is valid for any number of services.
@@ -21,11 +30,14 @@ func (in *Injector) service(k string) (string, bool) {
 	if !ok {
 		return "", false
 	}
+	if !isServiceNumber(k) {
+		return k, slices.Contains(w.Services(), k)
+	}
 	names := slices.SortedFunc(slices.Values(w.Services()), compareNames)
-	n, err := strconv.Atoi(k)
-	if err != nil || n < 1 || len(names) == 0 {
+	if len(names) == 0 {
 		return "", false
 	}
+	n, _ := strconv.Atoi(k) // see isServiceNumber
 	return names[(n-1)%len(names)], true
 }
 

@@ -5,7 +5,7 @@ import "strconv"
 // Target is a node, given by name or by the role that it has when the fault is injected.
 type Target struct {
 	Node string // "n1", "c2"; or one of the roles below
-	Of   string // the partition of a leader or follower role, "t-0"; the name of a zone; the number of a service
+	Of   string // the partition of a leader or follower role, "t-0"; the name of a zone; the number of a service, or see Instance
 	// Volumes are the affected disks of the node, "volume 1 of n2".
 	Volumes Volumes
 }
@@ -36,6 +36,9 @@ func (t Target) String() string {
 		number := int(t.Volumes) - 1
 		t.Volumes = 0
 		return "volume " + strconv.Itoa(number) + " of " + t.String()
+	}
+	if name, ok := t.InstanceName(); ok {
+		return name
 	}
 	if t.Node == Zone || t.Node == Service && t.Of != "" {
 		return t.Node + " " + t.Of

@@ -133,15 +133,17 @@ func (c Choices) FirstInputs(n int) [][]byte {
 	return inputs
 }
 
-// HitsService reports whether the first target of a fault is "service K".
+// HitsService reports whether the first target of a fault is "service K", or a faults.Instance.
 func HitsService(f faults.Fault) bool {
 	return len(f.Left) > 0 && f.Left[0].Node == faults.Service && f.Left[0].Of != ""
 }
 
 // Among returns a fault of "service K" with the smallest K that means the same one of so many machines.
 func Among(f faults.Fault, machines int) faults.Fault {
-	if HitsService(f) {
-		k, _ := strconv.Atoi(f.Left[0].Of) // the parser has checked it
+	if !HitsService(f) {
+		return f
+	}
+	if k, err := strconv.Atoi(f.Left[0].Of); err == nil {
 		f.Left = slices.Clone(f.Left)
 		f.Left[0].Of = strconv.Itoa(1 + (k-1)%machines)
 	}

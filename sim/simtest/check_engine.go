@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"runtime"
 	"testing"
 	"time"
 
@@ -55,8 +54,7 @@ func CheckEngine(t *testing.T, cfg Config, scenarios ...string) {
 			t.Fatal(escape.Text(err.Error()))
 		}
 	}
-	pc, _, _, _ := runtime.Caller(1)
-	r := &runner{cfg: cfg, name: t.Name(), pkg: gotest.PackageOf(pc), call: gotest.CountCall(t), totals: &totals{}}
+	r := &runner{cfg: cfg, name: t.Name(), call: gotest.CountCall(t), totals: &totals{}}
 	c := &engineCheck{executor: r.newExecutor(t)}
 	c.search.Executor, c.search.Observer = c, c
 	c.test()
@@ -171,13 +169,20 @@ func (c *engineCheck) tell(t *testing.T, in input, res run.Result) string {
 	if deadline, has := t.Deadline(); has {
 		o.Time = min(reports.ShrinkTime, time.Until(deadline)/2)
 	}
+	mayStore := c.mayStore(in, false) && len(res.Violations) > 0
+	if mayStore {
+		c.regressionCases().KeepUnshrunk(in.plan.Seed, res.Plan.String())
+	}
+	if !in.final {
+		defer gotest.Announce(t, res.Sentence(), c.line(gotest.SeedVariable(in.plan.Seed)))()
+	}
 	report := reports.Shrink(res, o)
 	text := report.Brief()
 	if testing.Verbose() {
 		text = report.Text()
 	}
-	if c.mayStore(&in, false) && len(res.Violations) > 0 {
-		c.keep(t, &in, report.PlanFile())
+	if mayStore {
+		in.stored = c.regressionCases().Keep(t, in.plan.Seed, report.PlanFile())
 	}
 	if in.stored != "" {
 		text += gotest.KeptLine(in.stored)

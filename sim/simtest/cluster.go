@@ -30,7 +30,7 @@ type Cluster struct {
 	admin      *run.Admin
 	producers  []*Producer
 	feeds      []*feed
-	fed        struct{ records, bytes int64 } // of all feeds
+	fed        workload
 	where      func() string
 	dirs       []string // see runner
 	exit       exit

@@ -124,6 +124,10 @@ func (x *executor) complain(shortfalls []verdict.Shortfall) {
 	if x.skipped > x.passes {
 		x.leaveOut(t, "skipped runs", "the test skipped "+count(x.skipped, "run"))
 	}
+	if n := x.weak.unchecked; 2*n > x.passes {
+		x.leaveOut(t, "unchecked runs", fmt.Sprintf("not checked: %d of %s, in which a random crash overlapped another one; "+
+			"remove the test's own crashes, or use simtest.NoFaults", n, count(x.passes, "run")))
+	}
 	for _, shortfall := range shortfalls {
 		x.leaveOut(t, shortfall.Subject, shortfall.Text)
 	}

@@ -156,7 +156,7 @@ func TestAKeptFailureIsAimedAtALaterCall(t *testing.T) {
 	r.fn = ledgerTest("", keyFirst(2))
 	says(t, r.run(a, nil, ""), "")
 	loses := func(in input) bool { return r.run(in.attempt, nil, "").Broken != "" }
-	if !slices.ContainsFunc(r.aimAgain(input{attempt: a}, nil), loses) {
+	if !slices.ContainsFunc(r.aimAgain(input{attempt: a}, &ran{}), loses) {
 		t.Error("no variant shows the mistake")
 	}
 }

@@ -98,7 +98,7 @@ func (c Config) adopt(p *plan.Plan) error {
 		c.fit(p, e)
 		p.Faults = all
 	}
-	return p.Validate()
+	return validate(p)
 }
 
 // engineLimits returns the lines that say what a run on another engine does not show.

@@ -272,8 +272,9 @@ func (x *executor) judged(a search.Attempt, run *ran) *search.Outcome {
 	o.DependsOnTCP, o.Warnings = run.DependsOnTCP, run.Repaired.Outputs
 	if s := run.survey; s != nil && a.Situation != nil {
 		o.Seen.Services, o.Seen.Outlasted, o.Missed, o.AsPlanned, o.Misplaced = s.Services, s.Outlasted, s.Missed, !s.Deviates, len(s.Misplaced) > 0
-	} else if !o.AsPlanned {
-		o.Missed = "its faults no longer interrupt any work; delete it, or restore its workload"
+	} else if run.in.isCase || !o.AsPlanned {
+		o.Missed = run.missed()
+		o.AsPlanned = o.Missed == ""
 	}
 	// Two runs of one seed that differ end the test, with one exception: a pass in the second build only becomes INCOMPLETE. Its author
 	// has run plain go test, and has not asked for runs that repeat.

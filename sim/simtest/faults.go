@@ -34,6 +34,10 @@ type script struct {
 	repeated []string
 	// suspects are the faults that the first failure names.
 	suspects promise.Faults
+	// waiting has the faults of the function with a trigger or an injection point: from their own texts to those of the function.
+	waiting map[string]string
+	// instances are those that each K of "service K" has meant.
+	instances map[string][]string
 
 	sizes  []size // chosen so far
 	limits []size // of shrinking
@@ -99,6 +103,7 @@ func (c *Cluster) tellEnd(at clock.Instant, text string, nodes []string) {
 
 // struck is called for each fault of the plan and of Fault.
 func (c *Cluster) struck(f run.Struck) {
+	c.noteInstances(f)
 	if f.Skipped == "" && !f.Ended {
 		c.noteKill(f)
 		c.tell(f.At, c.script.own, ledger.TextOf(c.clientFaults.occurred(f.Fault)), f.Nodes, f.Fault)
@@ -113,6 +118,9 @@ func (c *Cluster) struck(f run.Struck) {
 	}
 	missed := f.Fault.Request.Missed
 	f.Fault.Request.Missed = false
+	if f.Skipped != "" && c.script.own == 0 {
+		c.noteUninjected(c.script.waiting[f.Fault.String()])
+	}
 	if waited && !f.Ended && (c.clientFaults.begun || c.isBooked(f.Fault.String())) {
 		c.book(claimOf(ofFault, f.Fault.String(), f.Skipped == "" && !missed, neverCame))
 	}
@@ -172,7 +180,21 @@ func (c *Cluster) noteKill(f run.Struck) {
 // point never occurs.
 func (c *Cluster) Fault(line string) bool {
 	c.checkWritten(func() error { return c.checkFault(line) })
-	return c.strike(line, func() error { return c.stage.Fault(line) })
+	return c.strike(line, func() error {
+		if f, err := run.ParseFault(line); err == nil && (f.Anchored() || f.Request.When != "") {
+			c.script.waiting[f.String()] = line
+		}
+		return c.stage.Fault(line)
+	})
+}
+
+// noteUninjected notes a fault of the function that had no effect. It ignores "".
+func (c *Cluster) noteUninjected(line string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if line != "" {
+		c.seen.Uninjected = xslices.AppendNew(c.seen.Uninjected, line)
+	}
 }
 
 // checkWritten fails the test if a fault of the function can never apply. A missing partition has time until the function ends.
@@ -294,7 +316,11 @@ func (c *Cluster) strike(line string, do func() error) bool {
 	if slices.Contains(c.script.skip, n) {
 		return false
 	}
-	return c.took(c.inject(n, do))
+	took := c.took(c.inject(n, do))
+	if !took {
+		c.noteUninjected(line)
+	}
+	return took
 }
 
 // inject changes the simulation. n is the number of the fault of the function, or 0. In a run of Live the

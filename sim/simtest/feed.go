@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"encoding/binary"
+	"fmt"
 	"hash/crc32"
 	"slices"
 	"strings"
@@ -50,9 +51,33 @@ func (c *Cluster) generate(n int, record func(i int) (key, value string)) ([]pai
 		}
 	}
 	defer c.own()()
-	c.fed.records, c.fed.bytes = c.fed.records+int64(n), c.fed.bytes+size
-	c.must(plan.CheckRecords(c.fed.records, c.fed.bytes))
+	c.must(c.fed.add(int64(n), size))
 	return records, sum
+}
+
+// workload is the size of what the test function has sent.
+type workload struct {
+	records, bytes int64
+	at             clock.Instant // of the latest Send
+	burst          int           // the calls of Send at that instant
+}
+
+// longestBurst ends a loop of Send in seconds. Unlike SendEvery, it can't tell its length before it has filled the memory.
+const longestBurst = 1_000_000
+
+func (w *workload) add(records, bytes int64) error {
+	w.records, w.bytes = w.records+records, w.bytes+bytes
+	return plan.CheckRecords(w.records, w.bytes)
+}
+
+func (w *workload) addSend(now clock.Instant, bytes int) error {
+	if now != w.at {
+		w.at, w.burst = now, 0
+	}
+	if w.burst++; w.burst > longestBurst {
+		return fmt.Errorf("more than %d records were sent at one instant, and all wait in memory; send fewer, or use SendEvery", longestBurst)
+	}
+	return w.add(1, int64(bytes))
 }
 
 // harmlessEvents returns service.Map.Events.

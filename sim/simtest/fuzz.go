@@ -77,6 +77,7 @@ func (r *runner) decode(t *testing.T, seed uint64, choices []byte) input {
 // fuzzInTest runs an input without -fuzz. The stored failures, or a replay line, belong to the first one, because only inputs have subtests.
 func (x *executor) fuzzInTest(t *testing.T, seed uint64, choices []byte) {
 	t.Helper()
+	gotest.HideFuzzCallers(t)
 	x.t = t
 	if !x.inline {
 		x.seeds = selectSeeds(t, x.cfg)

@@ -25,6 +25,10 @@ type input struct {
 	want      string // the key of a failure that ends the run at once
 	twice     bool   // it is repeated although it has passed
 
+	isCase     bool   // a regression case from a file or from the baseline, or a variant of one
+	missed     string // of a variant: why the case itself has missed, or ""
+	hitsOthers bool   // a variant with other faults or instances, which can't make up for that
+
 	aimsAtSteps, handsOver bool // see failBetweenSteps
 }
 

@@ -43,7 +43,7 @@ func (c *Cluster) judgeLosses(r *run.Result) {
 	}
 	switch hasFailed := c.hasOwnFailure(); {
 	case r.OutsideModel:
-		c.fails, c.seen.Claims, c.seen.Broken = nil, nil, ""
+		c.fails, c.seen.Claims, c.seen.Broken, c.seen.Unchecked = nil, nil, "", true
 		c.line("this run is not checked: a random crash overlapped another unclean shutdown, such as one of the test, and Kafka may then lose records")
 		return
 	case r.Lost > 0 && (c.cfg.Lossless || hasFailed || r.First() == run.LossRule):
@@ -153,7 +153,10 @@ func (t *durabilityTotals) add(d durability) {
 func (r *runner) durabilityText() (text string) {
 	t := &r.durability
 	if r.cfg.Lossless && t.copies > 0 {
-		text = "\nmargin: every acknowledged record was on at least " + count(t.copies, "broker") + " that could become leader, except during crash recovery"
+		text = "\nmargin: nothing was lost; at the worst moment outside crash recovery, a record was on " + count(t.copies, "broker") + " that could become leader"
+		if t.aimed > 0 {
+			text += ", and power failures at such moments lost nothing either"
+		}
 	}
 	if len(t.risks) > 0 && r.cfg.cluster().Mode != plan.Lossless {
 		text += "\nnote: one broker failure can lose acknowledged records (Config.Lossless with broker faults tests that): " + listRisks(t.risks)

@@ -9,6 +9,7 @@ import (
 	"trial/internal/service/rounds"
 	"trial/internal/service/search"
 	"trial/internal/xslices"
+	"trial/sim/cluster/run"
 )
 
 // lostWrites is a situation of service.Service.LostWrites, with the times of one run.
@@ -22,6 +23,7 @@ func (c *Cluster) surveyServices() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.seen.Services, c.seen.Silent = len(c.services), len(c.services) > 0
+	c.seen.Instances = run.Machines(c.stage)
 	for _, v := range c.services {
 		s := rounds.Survey(c.saw.Tap, v.Name(), v.Machines())
 		c.seen.Silent = c.seen.Silent && len(s.Requests) == 0

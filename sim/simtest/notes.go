@@ -30,21 +30,22 @@ type note struct {
 type noteKind string
 
 const (
-	noteCall    noteKind = "call"    // of a method
-	noteLine    noteKind = "line"    // of Logf
-	noteFail    noteKind = "fail"    // a failure
-	noteOwn     noteKind = "own"     // the function injects its next fault, unless shrinking leaves it out
-	noteFault   noteKind = "fault"   // a fault starts or ends
-	noteStep    noteKind = "step"    // of a compound fault
-	notePhase   noteKind = "phase"   // the random faults repeat
-	noteSuspect noteKind = "suspect" // a fault that the next failure names
-	noteSize    noteKind = "size"    // the function chooses a size that shrinking may reduce
-	noteOutside noteKind = "outside" // a connection to a real server
-	noteStart   noteKind = "start"   // of a process of a Service, with its machine and the id of its goroutine
-	noteReturn  noteKind = "return"  // of the function of a Service, with probeOrder.AtReturn
-	noteBuild   noteKind = "build"   // the run ends, because it needs a Go package that is not built
-	noteCleanup noteKind = "cleanup" // the test has failed after the run, when its output had this size
-	noteEnd     noteKind = "end"     // the run is complete
+	noteCall     noteKind = "call"     // of a method
+	noteLine     noteKind = "line"     // of Logf
+	noteFail     noteKind = "fail"     // a failure
+	noteOwn      noteKind = "own"      // the function injects its next fault, unless shrinking leaves it out
+	noteFault    noteKind = "fault"    // a fault starts or ends
+	noteStep     noteKind = "step"     // of a compound fault
+	notePhase    noteKind = "phase"    // the random faults repeat
+	noteSuspect  noteKind = "suspect"  // a fault that the next failure names
+	noteInstance noteKind = "instance" // that "service K" has meant
+	noteSize     noteKind = "size"     // the function chooses a size that shrinking may reduce
+	noteOutside  noteKind = "outside"  // a connection to a real server
+	noteStart    noteKind = "start"    // of a process of a Service, with its machine and the id of its goroutine
+	noteReturn   noteKind = "return"   // of the function of a Service, with probeOrder.AtReturn
+	noteBuild    noteKind = "build"    // the run ends, because it needs a Go package that is not built
+	noteCleanup  noteKind = "cleanup"  // the test has failed after the run, when its output had this size
+	noteEnd      noteKind = "end"      // the run is complete
 )
 
 // note adds an entry. It returns the number of faults that the function has injected so far.
@@ -93,6 +94,11 @@ func (c *Cluster) apply(n note) {
 		if !c.hasOwnFailure() {
 			c.script.suspects = append(c.script.suspects, promise.Fault{At: n.At, Text: n.Text})
 		}
+	case noteInstance:
+		if c.script.instances == nil {
+			c.script.instances = map[string][]string{}
+		}
+		c.script.instances[n.Text] = xslices.AppendNew(c.script.instances[n.Text], n.Nodes[0])
 	case noteSize:
 		c.script.sizes = append(c.script.sizes, size{n.Text, n.Size})
 	}

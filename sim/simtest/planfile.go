@@ -1,6 +1,8 @@
 package simtest
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -139,6 +141,9 @@ func parsePlan(text string) (a attempt, err error) {
 		}
 	}
 	a.plan, err = plan.ParsePlan(strings.Join(lines, "\n"))
+	if errors.As(err, new(*faults.UnknownNodeError)) {
+		err = cmp.Or(validate(&a.plan), a.plan.CheckWorkload())
+	}
 	return a, err
 }
 

@@ -41,6 +41,9 @@ func (t *TransactionalProducer) SendRecord(r ProducerRecord) *Sent {
 // encode checks a record, and returns its parts for the client.
 func (p *Producer) encode(r ProducerRecord) (partition int32, key, value []byte, headers []client.Header) {
 	c := p.c
+	if c.thread == nil { // a service's Send blocks when its buffer is full
+		c.must(c.fed.addSend(c.stage.Now(), len(r.Key)+len(r.Value)))
+	}
 	partition, key = client.AnyPartition, keyBytes(r.Key)
 	if r.Partition != nil {
 		if *r.Partition < 0 || *r.Partition > math.MaxInt32 {

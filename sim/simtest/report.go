@@ -22,34 +22,40 @@ import (
 	"trial/sim/internal/gotest"
 )
 
-// report prints a failure: the verdict, the faults that are needed, the command that
-// replays it, and the paths of plan and trace. It returns the run that it shows.
-func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (shown *outcome) {
+// rerunForReport runs a shrunk input with its trace, and returns that run. was is the failure before shrinking; it is returned if
+// there is no need or no way to rerun.
+func (r *runner) rerunForReport(t testing.TB, in input, was *outcome, how shrinking) *outcome {
+	t.Helper()
+	if r.live && !gotest.KeepsArtifacts() && how.runs <= 0 || !r.repeats() || was.endsTest() {
+		return was
+	}
+	a, files := in.attempt, r.files(t, in.plan.Seed, cmp.Or(in.replay, in.variables()))
+	traced := func(a attempt) outcome {
+		o, err := r.traced(a, files)
+		if err != nil {
+			t.Errorf("cannot write the trace: %v", err)
+		}
+		return o
+	}
+	again := r.explained(a, traced(a), traced)
+	if gotest.KeepsArtifacts() && again.key() != "" && !exists(files.Page) { // its process has crashed
+		f := again.fails[0]
+		files.Trace, files.Crash = "", &note{At: f.at, Key: f.key, Text: f.text}
+		r.exec(a, files, "")
+	}
+	if again.key() == was.key() {
+		return &again
+	} else if again.key() != timedOut && again.key() != noProcess { // this must not happen; if it does, report the failure that was really found
+		t.Errorf("internal error: the shrunk run failed with %q instead of %q", again.key(), was.key())
+	}
+	return was
+}
+
+// report prints a failure: the verdict, the faults that are needed, the command that replays it, and the paths of plan and trace.
+func (r *runner) report(t testing.TB, in input, o, was *outcome, how shrinking) {
 	t.Helper()
 	a, replay := in.attempt, cmp.Or(in.replay, in.variables())
 	name := filepath.Join(t.ArtifactDir(), plan.SeedString(a.plan.Seed))
-	o := was
-	if (gotest.KeepsArtifacts() || how.runs > 0 || !r.live) && r.repeats() && !was.endsTest() {
-		files := r.files(t, a.plan.Seed, replay)
-		traced := func(a attempt) outcome {
-			o, err := r.traced(a, files)
-			if err != nil {
-				t.Errorf("cannot write the trace: %v", err)
-			}
-			return o
-		}
-		again := r.explained(a, traced(a), traced)
-		if gotest.KeepsArtifacts() && again.key() != "" && !exists(files.Page) { // its process has crashed
-			f := again.fails[0]
-			files.Trace, files.Crash = "", &note{At: f.at, Key: f.key, Text: f.text}
-			r.exec(a, files, "")
-		}
-		if again.key() == was.key() {
-			o = &again
-		} else if again.key() != timedOut && again.key() != noProcess { // this must not happen; if it does, report the failure that was really found
-			t.Errorf("internal error: the shrunk run failed with %q instead of %q", again.key(), was.key())
-		}
-	}
 	var b strings.Builder
 	b.WriteString(r.describe(a, o, was, how))
 	if in.isVariant {
@@ -70,7 +76,7 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (sh
 	}
 	if !gotest.KeepsArtifacts() {
 		t.Errorf("%s\nhint:   add -artifacts for an HTML report, the trace, and a command that accepts this as a known failure", story)
-		return o
+		return
 	}
 	r.showFailure(in, o, overview.Failed, filepath.Join(filepath.Dir(name), pageName))
 	files := "\ntrace:  " + name + ".trace"
@@ -78,7 +84,6 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (sh
 		files += "\nsee:    " + page
 	}
 	t.Errorf("%s\nor:     %s%s", story, r.line(gotest.EnvPlan+"="+name+".plan"), files)
-	return o
 }
 
 // describe returns what has failed in an outcome, and under which faults. was is the outcome before shrinking.
@@ -261,7 +266,7 @@ func count(n int, what string) string { return phrase.Count(n, what) }
 // line returns the command that runs this test with the given environment variable.
 func (r *runner) line(env string) string {
 	if r.fuzzed != "" { // the name of the subtest selects an input of the fuzzer
-		return gotest.Command("", r.fuzzed, r.pkg)
+		return gotest.Command("", r.fuzzed)
 	}
-	return gotest.Command(env, r.name, r.pkg)
+	return gotest.Command(env, r.name)
 }

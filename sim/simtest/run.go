@@ -77,8 +77,8 @@ func newRunner(name string, cfg Config, fn any) *runner {
 	}
 	r.cfg = cfg.withDefaults()
 	file, _ := runtime.FuncForPC(reflect.ValueOf(fn).Pointer()).FileLine(reflect.ValueOf(fn).Pointer())
-	pc, caller, _, _ := runtime.Caller(2)
-	r.dirs, r.pkg = []string{path.Dir(file), path.Dir(caller)}, gotest.PackageOf(pc)
+	_, caller, _, _ := runtime.Caller(2)
+	r.dirs = []string{path.Dir(file), path.Dir(caller)}
 	return r
 }
 
@@ -87,7 +87,6 @@ type runner struct {
 	cfg    Config
 	fn     func(*Cluster) error
 	name   string   // of the test
-	pkg    string   // its package, as an argument for go test
 	dirs   []string // directories with the source of the test
 	shrunk bool     // one failure was shrunk: others are only reported
 	call   int      // which call of Run or Live in its test this is, counted from 1
@@ -225,6 +224,10 @@ type seen struct {
 
 	SkippedShares []string // see promise.Witness.SkippedShares
 
+	Instances  []string // that the faults of services can name
+	Uninjected []string // faults of the function that had no effect
+	Unchecked  bool     // Kafka guarantees nothing under the faults of this run
+
 	TinyDurations []string // of its clients; see tinyDurations
 
 	// For the page: the story of the first broken promise, the name of its claim, and the longest standstill.
@@ -358,7 +361,7 @@ func (c *Cluster) finish(want string) outcome {
 func (r *runner) cluster(a attempt) *Cluster {
 	return &Cluster{
 		topicNames: xslices.Map(r.cfg.Topics, func(t Topic) string { return t.Name }),
-		cfg:        r.cfg, seed: a.plan.Seed, brokers: a.plan.BrokerNames(), rng: rand.New(rand.NewPCG(a.plan.Seed, 1)), script: script{skip: a.skip, limits: a.sizes}, where: locator(r.dirs), sink: r.sink,
+		cfg:        r.cfg, seed: a.plan.Seed, brokers: a.plan.BrokerNames(), rng: rand.New(rand.NewPCG(a.plan.Seed, 1)), script: script{skip: a.skip, limits: a.sizes, waiting: map[string]string{}}, where: locator(r.dirs), sink: r.sink,
 		syncClock: r.syncClock, tolerance: a.tolerance, dirs: r.dirs, references: a.references, recordsSteps: a.recordsSteps, hasty: a.hasty,
 	}
 }

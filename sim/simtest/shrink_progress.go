@@ -26,7 +26,7 @@ func (p *shrinkProgress) begin() {
 func (p *shrinkProgress) tell(test string, runs, faults int) {
 	if time.Since(p.told) >= progressEvery {
 		p.told = time.Now()
-		fmt.Fprintf(os.Stderr, "simtest: %s failed; shrinking, %s left after %s\n", escape.Text(test), count(faults, "fault"), count(runs, "run"))
+		fmt.Fprintf(os.Stderr, "simtest: shrinking %s: %s left after %s\n", escape.Text(test), count(faults, "fault"), count(runs, "run"))
 	}
 }
 

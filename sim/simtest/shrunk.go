@@ -27,7 +27,7 @@ func (a *attempt) applyShrunk(text string) error {
 	if a.quickRestarts {
 		a.plan.ImplyQuickRestart()
 	}
-	if err := a.plan.Validate(); err != nil {
+	if err := validate(&a.plan); err != nil {
 		return fmt.Errorf("%s: %w", gotest.EnvShrunk, err)
 	}
 	return nil

@@ -79,7 +79,7 @@ func TestAUsersTest(t *testing.T) {
 // try runs a function once, with the first seed of the test.
 func try(t *testing.T, cfg Config, fn func(*Cluster) error) (*runner, attempt, outcome) {
 	t.Helper()
-	r := &runner{cfg: cfg.withDefaults(), fn: fn, name: t.Name(), pkg: "trial/sim/simtest", totals: &totals{}}
+	r := &runner{cfg: cfg.withDefaults(), fn: fn, name: t.Name(), totals: &totals{}}
 	_, file, _, _ := runtime.Caller(0)
 	r.dirs = []string{path.Dir(file)}
 	p, err := r.cfg.plan(Seeds(t, 1)[0])

@@ -91,7 +91,13 @@ func TestSizesThatCannotFinishAreRefused(t *testing.T) {
 		"864000000 records don't fit": send(24*3600*10_000, 1),
 		"MiB of records don't fit":    send(1_000_000, 100_000),
 		"number of records is -1":     send(-1, 1),
-		"would not finish":            func(c *Cluster) { c.RunFor(100 * 365 * 24 * time.Hour) },
+		"were sent at one instant": func(c *Cluster) {
+			shop := c.Producer("shop")
+			shop.Send("orders", "", "first")
+			c.fed.burst = longestBurst
+			shop.Send("orders", "", "one too many")
+		},
+		"would not finish": func(c *Cluster) { c.RunFor(100 * 365 * 24 * time.Hour) },
 	} {
 		if text := failureOf(t, fn); !strings.Contains(text, want) {
 			t.Errorf("got %q, want %q", text, want)

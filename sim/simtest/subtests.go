@@ -93,12 +93,15 @@ func (x *executor) tellRun(judged *search.Outcome) {
 		if o.key() == timedOut {
 			x.lastWords = cmp.Or(x.lastWords, in.name+": "+x.describe(in.attempt, o, o, shrinking{})+"replay: "+x.replayLine(in))
 		}
+	case judged.Result == search.Pass && x.search.Replays && run.absentInstance() != "":
+		t.Error(escape.Text(fmt.Sprintf("a fault names %s, but the test's instances are %q", run.absentInstance(), run.Instances)))
 	case judged.Result == search.Pass:
 		x.tellPass(judged)
 	case run.differs != "":
 		t.Error(escape.Text(run.differs + "\nreplay: " + x.replayLine(in)))
 		if o.key() != "" && x.live {
-			x.report(t, in, o, shrinking{runs: -1})
+			unshrunk := shrinking{runs: -1}
+			x.report(t, in, x.rerunForReport(t, in, o, unshrunk), o, unshrunk)
 		}
 	case o.skipped:
 		x.showRun(in, o, overview.Unchecked)
@@ -164,12 +167,14 @@ func (x *executor) failed(judged *search.Outcome) {
 		t.Error(escape.Text(o.fails[0].text))
 		return
 	}
-	first := !x.shrunk
+	isStorable := x.isStorable(in, o)
+	defer x.announce(t, &in, o)()
 	how := x.shrinkFirst(&in, judged)
-	if first {
-		x.store(t, &in, o)
+	small := x.rerunForReport(t, in, o, how)
+	if isInterrupted := how.runs < 0 || how.runs > 0 && small == o; isStorable && !(isInterrupted && in.stored != "") {
+		in.stored = x.store(t, in.attempt, small)
 	}
-	small := x.report(t, in, o, how)
+	x.report(t, in, small, o, how)
 	if !x.search.KeepGoing {
 		x.search.Offers = append(x.search.Offers, x.search.OffersOf(judged, x.judged(judged.Attempt, &ran{in: in, outcome: *small}))...)
 	}

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"sync"
@@ -20,6 +21,7 @@ type totals struct {
 	account    coverage.Account[*failure]
 	claims     []claim // the first one of each name
 	passes     int
+	weak       weakPasses
 	emptyCases int    // passed cases of rapid that had no records
 	firstSeed  uint64 // the seed of the first run that passed
 	occurred   tally
@@ -49,6 +51,21 @@ type totals struct {
 	toldTiny   bool           // a report has named them
 }
 
+// weakPasses counts the runs that have passed without testing what the function asks for.
+type weakPasses struct {
+	unchecked  int
+	uninjected int    // a fault of the function had no effect
+	example    string // the first such fault
+}
+
+func (w *weakPasses) add(o *outcome) {
+	if o.Unchecked {
+		w.unchecked++
+	} else if len(o.Uninjected) > 0 {
+		w.uninjected, w.example = w.uninjected+1, cmp.Or(w.example, o.Uninjected[0])
+	}
+}
+
 // passed notes a run without a failure.
 func (r *runner) passed(t testing.TB, a attempt, o *outcome) {
 	t.Helper()
@@ -56,6 +73,7 @@ func (r *runner) passed(t testing.TB, a attempt, o *outcome) {
 		r.firstSeed = a.plan.Seed
 	}
 	r.passes++
+	r.weak.add(o)
 	r.ignored.addRun(&a.plan, o)
 	r.account.AddStated(ruling(o.Claims, min(len(a.plan.Faults)+len(a.round), 1)))
 	for _, x := range o.Claims {
@@ -109,11 +127,17 @@ func (r *runner) shortfalls() []string {
 
 // passText says what a pass has checked, and what it assumes. Notes that the user cannot act on are left to the HTML report.
 func (x *executor) passText() string {
-	text := count(x.passes, "run") + " passed"
+	text := count(x.passes-x.weak.unchecked, "run") + " passed"
 	if e := x.search.Situations; e != nil {
 		text += " (" + count(len(e.Coverage.With(service.Occurred)), "fault scenario") + ")"
 	}
 	text += fmt.Sprint(", with ", x.occurred)
+	if w := x.weak; w.uninjected > 0 {
+		text += fmt.Sprintf("; in %d of them a fault of the test was not injected, such as %q", w.uninjected, w.example)
+	}
+	if n := x.weak.unchecked + len(x.incomplete) + x.skipped; n > 0 {
+		text += "; not checked: " + count(n, "more run")
+	}
 	for _, p := range x.account.Promises {
 		if p.Records.Checked > 0 {
 			text += fmt.Sprintf("\nchecked: %s, on %s", p.Promise, count(p.Records.Checked, "record"))

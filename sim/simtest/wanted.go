@@ -89,14 +89,14 @@ func (x *executor) tellWanted(judged *search.Outcome) {
 	x.found = true
 	x.showRun(in, o, overview.Known)
 	isRandom := len(in.plan.Faults) > 0 && len(in.round) == 0 && x.cfg.Plan == nil && x.cfg.Engine == nil && x.cfg.scenarios == nil
-	if isRandom && judged.Result == search.Fail && x.mayStore(&in, true) && x.repeats() && !o.endsTest() {
+	if isRandom && judged.Result == search.Fail && x.isStorable(in, o) {
 		small := in
 		x.shrinkFirst(&small, judged)
 		if again := x.repeat(small.attempt, ""); x.cfg.isWanted(&again) {
 			in, o = small, &again
 		}
 		if len(in.plan.Faults) > 0 {
-			x.store(t, &in, o)
+			in.stored = x.store(t, in.attempt, o)
 		}
 	}
 	if o.key() == losslessKey && !x.live && testing.Verbose() { // only a recorded run has a story

@@ -24,21 +24,26 @@ func (x *test) failed(t testing.TB, in input, r trialrun.Result, took time.Durat
 	isWanted, isNew := x.wants(&r), !in.final && r.Verdict == trialrun.Failed
 	x.found, x.facts.Failed = isWanted, !isWanted
 	text := report.Of(&r, "")
+	mayStore := isNew && !x.seeds.Pinned && x.cfg.Options.Mutant == "" && (x.cfg.WantFailure == "" || isWanted)
+	if mayStore {
+		x.store.KeepUnshrunk(in.plan.Seed, x.caseText(in.plan))
+	}
+	if isNew && !isWanted {
+		defer gotest.Announce(t, text, gotest.Command(x.variables(in), x.name))()
+	}
 	if isNew {
 		if small, smallText := x.shrink(r, took); x.wants(&small) == isWanted {
 			r, in.plan, text = small, small.Plan, smallText
 		}
 	}
-	text += x.logs(&r)
-	if isNew && !x.seeds.Pinned && x.cfg.Options.Mutant == "" && (x.cfg.WantFailure == "" || isWanted) {
-		about := x.name + " failed with this plan, and now runs it first as a regression case.\n" +
-			"The test uses its current number of servers, liveness limit and Config.Options.Knobs."
-		in.stored = x.store.Keep(t, in.plan.Seed, gotest.Comment(escape.Text(about))+in.plan.String())
+	if mayStore {
+		in.stored = x.store.Keep(t, in.plan.Seed, x.caseText(in.plan))
 	}
+	text += x.logs(&r)
 	if in.stored != "" {
 		text += gotest.KeptLine(in.stored)
 	}
-	text = escape.Text(text + "replay: " + gotest.Command(x.variables(in), x.name, x.pkg))
+	text = escape.Text(text + "replay: " + gotest.Command(x.variables(in), x.name))
 	switch {
 	case isWanted:
 		t.Log("the wanted failure: " + text)
@@ -49,6 +54,13 @@ func (x *test) failed(t testing.TB, in input, r trialrun.Result, took time.Durat
 	default:
 		t.Error(text + "\nhint:   add -artifacts for the trace and the plan")
 	}
+}
+
+// caseText returns the file of a regression case.
+func (x *test) caseText(p trialrun.Plan) string {
+	about := x.name + " failed with this plan, and now runs it first as a regression case.\n" +
+		"The test uses its current number of servers, liveness limit and Config.Options.Knobs."
+	return gotest.Comment(escape.Text(about)) + p.String()
 }
 
 func (x *test) wants(r *trialrun.Result) bool {

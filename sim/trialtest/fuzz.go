@@ -42,6 +42,7 @@ func Fuzz(f *testing.F, cfg Config, sys *trialrun.System) {
 	}
 	f.Fuzz(func(t *testing.T, seed uint64, choices []byte) {
 		t.Helper()
+		gotest.HideFuzzCallers(t)
 		if replays || !x.mayGoOn() {
 			t.Skip("an earlier run ended the test")
 		}

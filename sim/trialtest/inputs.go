@@ -48,12 +48,12 @@ func (x *test) firstInputs(t testing.TB) (list []input, replays bool) {
 		}
 		return []input{in}, true
 	}
-	files, err := x.store.Files()
+	files, err := x.store.Files(t)
 	if err != nil {
 		return []input{{name: "testdata", err: err}}, false
 	}
 	for _, file := range files {
-		in := input{name: filepath.Base(file), twice: true, final: true, stored: file}
+		in := input{name: filepath.Base(file), twice: true, final: !gotest.IsUnshrunk(file), stored: file}
 		if in.plan, err = x.readStored(filepath.Join(gotest.FirstDir, file)); err != nil {
 			in.err = gotest.Unusable(file, err)
 		}

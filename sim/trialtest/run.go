@@ -3,7 +3,6 @@ package trialtest
 import (
 	"cmp"
 	"fmt"
-	"runtime"
 	"testing"
 	"time"
 
@@ -74,12 +73,12 @@ func Run(t *testing.T, cfg Config, sys *trialrun.System) {
 
 // test is one call of Run or Fuzz.
 type test struct {
-	cfg       Config
-	sys       *trialrun.System
-	name, pkg string
-	store     gotest.Store
-	seeds     gotest.Seeds
-	end       time.Time // of the runs; may be zero
+	cfg   Config
+	sys   *trialrun.System
+	name  string
+	store gotest.Store
+	seeds gotest.Seeds
+	end   time.Time // of the runs; may be zero
 
 	facts          verdict.Facts
 	found          bool // the failure of Config.WantFailure
@@ -87,7 +86,6 @@ type test struct {
 	virtual        clock.Duration
 }
 
-// newTest must be called directly by the function that the user's test has called.
 func newTest(t testing.TB, cfg Config, sys *trialrun.System, call int) *test {
 	t.Helper()
 	if cfg.Seeds < 0 || cfg.SeedsFor < 0 || cfg.ShrinkRuns < 0 {
@@ -97,9 +95,8 @@ func newTest(t testing.TB, cfg Config, sys *trialrun.System, call int) *test {
 		t.Fatal(escape.Text(err.Error()))
 	}
 	cfg.Seeds, cfg.ShrinkRuns = cmp.Or(cfg.Seeds, defaultSeeds), cmp.Or(cfg.ShrinkRuns, trialrun.ShrinkBudget)
-	pc, _, _, _ := runtime.Caller(2)
 	return &test{
-		cfg: cfg, sys: sys, name: t.Name(), pkg: gotest.PackageOf(pc), store: gotest.StoreOf(t.Name(), call),
+		cfg: cfg, sys: sys, name: t.Name(), store: gotest.StoreOf(t.Name(), call),
 		seeds: gotest.SelectSeeds(t, cfg.Seeds, cfg.SeedsFor, cfg.RandomSeeds), end: gotest.EndOfRuns(t),
 	}
 }

@@ -38,6 +38,8 @@ func newUser(t *testing.T) user { return user{t, t.TempDir()} }
 
 var goTest = regexp.MustCompile(`go test( -tags \S+)?( -race)? -run (\S+)( trial/sim/trialtest$)?`)
 
+var progress = regexp.MustCompile(`(?m)^simtest: .*\n`)
+
 func (u user) run(line string, passes bool) string {
 	u.Helper()
 	cmd := exec.Command("sh", "-c", goTest.ReplaceAllString(line, `"$$SELF" -test.v -test.run $3`))
@@ -47,7 +49,7 @@ func (u user) run(line string, passes bool) string {
 	if (err == nil) != passes || !strings.Contains(string(out), "=== RUN") {
 		u.Fatalf("%s: %v, want a pass: %v\n%s", line, err, passes, out)
 	}
-	return string(out)
+	return progress.ReplaceAllString(string(out), "")
 }
 
 func (u user) find(out, pattern string) string {

@@ -5,6 +5,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"reflect"
+	"runtime"
 	"testing"
 
 	"trial/internal/atomicfile"
@@ -25,6 +27,20 @@ func PrepareFuzzer(f *testing.F) (startsWorkers bool) {
 	}
 	f.Setenv(envFound, f.TempDir())
 	return true
+}
+
+// HideFuzzCallers makes go test locate the reports of a fuzz input at the user's call of Fuzz. Package testing calls a fuzz
+// function through package reflect, and t.Helper can't mark those frames. The caller must have called t.Helper.
+func HideFuzzCallers(t *testing.T) {
+	field := reflect.ValueOf(t).Elem().FieldByName("helperPCs")
+	if !field.IsValid() || field.Type() != reflect.TypeFor[map[uintptr]struct{}]() {
+		return
+	}
+	helpers := *(*map[uintptr]struct{})(field.Addr().UnsafePointer())
+	var callers [16]uintptr
+	for _, pc := range callers[:runtime.Callers(2, callers[:])] {
+		helpers[pc] = struct{}{}
+	}
 }
 
 // Leave passes a plan from a worker of the fuzzer to the process that has started it.

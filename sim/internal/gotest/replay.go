@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -14,13 +13,13 @@ import (
 	"trial/internal/escape"
 )
 
-// Command returns the command that runs one test of a package with some environment variables, which may be "".
-func Command(variables, test, pkg string) string {
+// Command returns the command that runs one test of this binary with some environment variables, which may be "".
+func Command(variables, test string) string {
 	command := "go test"
 	if variables != "" {
 		command = variables + " " + command
 	}
-	return command + Tags() + " -run " + escape.ShellWord(Exactly(test)) + " " + pkg
+	return command + Tags() + " -run " + escape.ShellWord(Exactly(test)) + " " + testedPackage()
 }
 
 // SeedVariable returns the assignment of SIM_SEED.
@@ -73,14 +72,12 @@ func withoutTag(list, tag string) string {
 	return strings.Join(slices.DeleteFunc(strings.Split(list, ","), func(t string) bool { return t == tag }), ",")
 }
 
-// PackageOf returns the package of a test function, as an argument for go test.
-func PackageOf(pc uintptr) string {
-	name := runtime.FuncForPC(pc).Name()
-	slash := strings.LastIndexByte(name, '/') + 1
-	pkg, _, _ := strings.Cut(name[slash:], ".")
-	pkg = name[:slash] + strings.TrimSuffix(pkg, "_test")
-	if pkg == "command-line-arguments" || pkg == "main" {
-		return "."
+// testedPackage returns the package that go test has built this binary for, as an argument for go test.
+func testedPackage() string {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		if pkg, isTest := strings.CutSuffix(info.Path, ".test"); isTest && pkg != "command-line-arguments" {
+			return pkg
+		}
 	}
-	return pkg
+	return "."
 }

@@ -18,6 +18,8 @@ import (
 // PlanSuffix ends the name of a plan file.
 const PlanSuffix = ".plan"
 
+const unshrunkSuffix = ".unshrunk" + PlanSuffix
+
 // FirstDir is the working directory before TestMain and the tests could change it.
 var FirstDir, _ = os.Getwd()
 
@@ -36,6 +38,8 @@ func CountCall(t *testing.T) int {
 	calls.of[t]++
 	return calls.of[t]
 }
+
+var storesDir = filepath.Join("testdata", "simtest")
 
 // Store is the folder of a test's regression cases, relative to FirstDir.
 type Store string
@@ -60,11 +64,16 @@ func StoreOf(test string, call int) Store {
 	if call > 1 {
 		folder += fmt.Sprint(".", call)
 	}
-	return Store(filepath.Join("testdata", "simtest", folder))
+	return Store(filepath.Join(storesDir, folder))
 }
 
-// Files returns the regression cases, relative to FirstDir.
-func (s Store) Files() (files []string, err error) {
+// Files returns the regression cases that a test will run, relative to FirstDir. It also warns of cases that belong to no test.
+func (s Store) Files(t testing.TB) ([]string, error) {
+	claim(t, s)
+	return s.files()
+}
+
+func (s Store) files() (files []string, err error) {
 	entries, err := os.ReadDir(filepath.Join(FirstDir, string(s)))
 	if errors.Is(err, fs.ErrPermission) { // most tests have no such folder
 		return nil, fmt.Errorf("cannot read the regression cases: %w", err)
@@ -77,17 +86,35 @@ func (s Store) Files() (files []string, err error) {
 	return files, nil
 }
 
-// Keep writes a regression case and returns its file. If it can't, it reports the reason and returns "".
+// KeepUnshrunk saves a failure before it is shrunk, so that it outlasts an interrupt. It returns the file, or "" after an error,
+// which Keep will report.
+func (s Store) KeepUnshrunk(seed uint64, text string) (file string) {
+	file, _ = s.write(seedString(seed)+unshrunkSuffix, text)
+	return file
+}
+
+// IsUnshrunk reports whether KeepUnshrunk has written a file. If such a case fails again, it is shrunk and replaced.
+func IsUnshrunk(file string) bool { return strings.HasSuffix(file, unshrunkSuffix) }
+
+// Keep writes a regression case in place of its unshrunk one, and returns its file. If it can't, it reports the reason and returns "".
 func (s Store) Keep(t testing.TB, seed uint64, text string) (file string) {
 	t.Helper()
-	file = filepath.Join(string(s), seedString(seed)+PlanSuffix)
-	err := os.MkdirAll(filepath.Join(FirstDir, string(s)), 0o777)
-	err = cmp.Or(err, atomicfile.Save(filepath.Join(FirstDir, file), []byte(text)))
+	file, err := s.write(seedString(seed)+PlanSuffix, text)
 	if err != nil {
 		t.Errorf("cannot save the regression case: %v", err)
 		return ""
 	}
+	_ = os.Remove(filepath.Join(FirstDir, string(s), seedString(seed)+unshrunkSuffix)) // there may be none
 	return file
+}
+
+func (s Store) write(name, text string) (file string, err error) {
+	file = filepath.Join(string(s), name)
+	err = os.MkdirAll(filepath.Join(FirstDir, string(s)), 0o777)
+	if err = cmp.Or(err, atomicfile.Save(filepath.Join(FirstDir, file), []byte(text))); err != nil {
+		return "", err
+	}
+	return file, nil
 }
 
 // Unusable returns the error for a regression case that cannot be read or is not valid.

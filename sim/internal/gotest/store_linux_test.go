@@ -26,7 +26,7 @@ func TestAFullDiskLeavesNoRegressionCase(t *testing.T) {
 	defer syscall.Setrlimit(syscall.RLIMIT_FSIZE, &limit)
 	store, r := StoreOf(t.Name(), 1), &reporter{TB: t}
 	file := store.Keep(r, 1, string(make([]byte, 2<<20)))
-	if left, _ := store.Files(); file != "" || len(left) > 0 || r.errors != 1 {
+	if left, _ := store.Files(r); file != "" || len(left) > 0 || r.errors != 1 {
 		t.Errorf("Keep returns %q, leaves %q and reports %d errors", file, left, r.errors)
 	}
 }

@@ -41,6 +41,9 @@ func Run[F simtest.Function | simtest.LiveFunction](t *rapid.T, cfg simtest.Conf
 	o, err := property.Run(c)
 	ended(o)
 	ofRapid := isOfRapid(o.Panic)
+	if err == nil && (ofRapid && t.Failed() || !ofRapid && !o.Empty && o.Failed) {
+		announce(t, c, o)
+	}
 	switch {
 	case err != nil:
 		t.Fatal(err)

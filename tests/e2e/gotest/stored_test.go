@@ -8,9 +8,12 @@ import (
 	"strings"
 	"testing"
 
+	"pgregory.net/rapid"
+
 	"trial/internal/report/overview"
 	"trial/internal/service/coverage"
 	"trial/sim/simtest"
+	"trial/sim/simtest/gen"
 	"trial/tests/internal/sketches"
 	"trial/tests/internal/usertest"
 )
@@ -35,6 +38,9 @@ func usersTest() (simtest.Config, func(*simtest.Cluster)) {
 		c.Check(!has("refunds") || c.Partitions("refunds") == 1, "the new topic is missing")
 		if has("calm") {
 			c.Calm()
+		}
+		if drafts, _ := filepath.Glob("testdata/*/*/*unshrunk*"); has("interrupt") && len(drafts) > 0 {
+			os.Exit(130)
 		}
 		if has("typo") {
 			c.Fault("kil n1 for 1s")
@@ -89,6 +95,7 @@ func TestAFailureStaysATest(t *testing.T) {
 	m := u.run("wrong", `(charges.AtMostOnce: [^\n]*).*kept:   testdata\S+(0x\w+.plan) .*replay: (SIM_SEED=\S+) SIM_SHRUNK='?(.*?)'? go test`)
 	failure, first := regexp.QuoteMeta(m[1]), `^=== RUN +\w+\n=== RUN +\w+/`+m[2]
 	u.run("wrong", failure, m[3], "SIM_SHRUNK="+m[4])
+	u.run("right", `names payments-9[^\n]*payments-1`+usertest.EndsRed, m[3], "SIM_SHRUNK=1s kill payments-9 for 1s")
 	u.run("wrong random", first+`\n[^\n]*`+failure)
 	u.run("right refunds", first+`.*\nPASS\n`, "SIM_RUNS=1")
 	if len(u.stored()) != 1 {
@@ -98,6 +105,56 @@ func TestAFailureStaysATest(t *testing.T) {
 		t.Fatal(err)
 	}
 	u.run("right", `testdata\S+\.plan[^\n]*line 1.*\nFAIL\n`, "SIM_RUNS=1")
+}
+
+func TestAnInterruptLosesNoFailure(t *testing.T) {
+	u, isUser := newUser(t)
+	if isUser {
+		return
+	}
+	u.interrupt(`SIM_SEED=\S+`)
+	u.run("wrong", `charges.AtMostOnce: .*shrunk from.*--- FAIL: \w+/0x\w+\.unshrunk\.plan`)
+	if files := u.stored(); len(files) != 1 || !regexp.MustCompile(`(?m)^ +\S+s +\w.* payments-\d`).MatchString(usertest.Read(t, files[0])) || strings.Contains(files[0], "unshrunk") {
+		t.Errorf("want one shrunk case that names its instance: %v", files)
+	}
+}
+
+func TestAnInterruptLosesNoFailureOfRapid(t *testing.T) {
+	if os.Getenv(envCase) != "" {
+		cfg, body := usersTest()
+		usertest.BriefRapid(t)
+		rapid.Check(t, func(t *rapid.T) { gen.Run(t, cfg, body) })
+		return
+	}
+	u := user{t, t.TempDir()}
+	u.interrupt(`-rapid.seed=\d+`)
+	u.run("wrong", `failed after 0 tests: [^\n]*charges.AtMostOnce.*unshrunk.fail`)
+}
+
+// interrupt requires that a test which ends while it shrinks has printed its failure, and a replay command with a pattern.
+func (u user) interrupt(replay string) {
+	u.Helper()
+	r := usertest.Folder{Dir: u.dir}.Again(u.TB, envCase+"=wrong interrupt")
+	usertest.Result{Output: r.Progress}.Match(u.TB, `failed: [^\n]*charges.AtMostOnce: .*replay: [^\n]*`+replay)
+}
+
+func TestRegressionCasesWithoutATestGetAWarning(t *testing.T) {
+	if os.Getenv(envCase) != "" {
+		t.Run("kept", func(t *testing.T) { newUser(t) })
+		return
+	}
+	u := user{t, t.TempDir()}
+	u.run("wrong", `kept: `)
+	stores := filepath.Join(u.dir, "testdata", "simtest")
+	for _, name := range []string{"TestRenamed", "TestOfAnotherPlatform", t.Name() + "+renamed"} {
+		usertest.Must(t, os.CopyFS(filepath.Join(stores, name), os.DirFS(filepath.Join(stores, t.Name()+"+kept"))))
+	}
+	source := "func TestOfAnotherPlatform(t *testing.T) {}\nfunc " + t.Name() + "(t *testing.T) {}\n"
+	usertest.Must(t, os.WriteFile(filepath.Join(u.dir, "shop_test.go"), []byte(source), 0o666))
+	output := u.run("right", `.*warning: [^\n]*TestRenamed .*warning: [^\n]*\+renamed.*\nPASS\n`, "SIM_RUNS=1")[0]
+	if n := strings.Count(output, "rename the folder"); n != 2 {
+		t.Errorf("%d warnings:\n%s", n, output)
+	}
 }
 
 func TestAWantedFailureRunsFirstFromThenOn(t *testing.T) {
@@ -159,6 +216,6 @@ func FuzzFirstInputsFindAMistake(f *testing.F) {
 		simtest.Fuzz(f, cfg, body)
 		return
 	}
-	user{f, f.TempDir()}.run("wrong", `charges.AtMostOnce: .*\n +1 fault .*replay: go test [^\n]*/\^seed#\d+\$'`)
+	user{f, f.TempDir()}.run("wrong", `\n +stored_test.go:\d+: [^\n]*charges.AtMostOnce: .*\n +1 fault .*replay: go test [^\n]*/\^seed#\d+\$'`)
 	f.Fuzz(func(*testing.T, bool) {}) // package testing requires the call
 }

@@ -73,7 +73,7 @@ func sessionOf(text string, at int) (steps []step) {
 
 var (
 	progress       = regexp.MustCompile(`(?m)^simrun: \d+ .* after \d.*\n`)
-	shrinkProgress = regexp.MustCompile(`(?m)^simtest: .* shrinking, .*\n`)
+	shrinkProgress = regexp.MustCompile(`(?m)^simtest: .*\n`)
 	goStory        = regexp.MustCompile(`(?s)(_test\.go:\d+: .*?)\n +\d+ faults? `)
 	verdictLine    = regexp.MustCompile(`(?m)^( *)(?:PASS|FAIL): `)
 	label          = regexp.MustCompile(`(?m)^ *[a-z][a-z ]*:`)

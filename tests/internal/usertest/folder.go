@@ -37,12 +37,15 @@ type Folder struct {
 
 // Result is what a command has done.
 type Result struct {
-	Output string
-	Failed bool
-	CPU    time.Duration
+	Output   string
+	Progress string // the lines that precede a report while its failure is shrunk; Output lacks them
+	Failed   bool
+	CPU      time.Duration
 
 	artifacts string // the folder in which the test kept them, or ""
 }
+
+var progress = regexp.MustCompile(`(?m)^simtest: (\S+ failed:|its report|shrinking) .*\n`)
 
 // Run runs a command line as a user would paste it.
 func (f Folder) Run(t testing.TB, line string) Result {
@@ -51,7 +54,7 @@ func (f Folder) Run(t testing.TB, line string) Result {
 	cmd.Dir = f.Dir
 	cmd.Env = slices.Concat(cmd.Environ(), []string{"GOWORK=off", "SIM_SEED=", "SIM_SHRUNK=", "SIM_RUNS=", "SIM_PLAN=", "SIM_PROCESS="}, f.Env)
 	status, output, syntaxError := suite.Run(t, cmd)
-	r := Result{Output: output + syntaxError, Failed: status != 0, CPU: suite.CPU(cmd)}
+	r := Result{Output: progress.ReplaceAllString(output, "") + syntaxError, Progress: strings.Join(progress.FindAllString(output, -1), ""), Failed: status != 0, CPU: suite.CPU(cmd)}
 	t.Logf("%.1f CPU s: %s", r.CPU.Seconds(), line)
 	if !r.Failed && strings.Contains(r.Output, "no tests to run") {
 		t.Fatalf("the command selects no test:\n%s", r.Output)

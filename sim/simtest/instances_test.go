@@ -1,0 +1,77 @@
+package simtest
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// services starts two instances of each service.
+func services(names ...string) func(*Cluster) error {
+	return func(c *Cluster) error {
+		for _, name := range names {
+			c.Service(name, 2, func(p *Process) error {
+				for in := p.GroupConsumer(name, "orders"); ; {
+					in.Poll(time.Second)
+				}
+			})
+		}
+		send(c)
+		c.RunFor(10 * time.Second)
+		c.Calm()
+		return nil
+	}
+}
+
+func TestARegressionCaseKeepsItsInstance(t *testing.T) {
+	r, a, _ := try(t, oneBroker, services("stock"))
+	must(t, a.applyShrunk("1s cut service 4 | rest for 1s; 3s kill service 1 for 1s"))
+	first := r.run(a, nil, "")
+	a.plan.Faults = first.script.byName(a.plan.Faults)
+	stored, err := parsePlan(r.caseText(a))
+	must(t, err)
+	if got := stored.shrunk(); got != "1s cut stock-2 | rest for 1s; 3s kill stock-1 for 1s" {
+		t.Fatal(got)
+	}
+	for want, fn := range map[string]func(*Cluster) error{"": services("audit", "stock"), "no longer starts stock-2": services("store")} {
+		r.fn = fn
+		run := &ran{in: input{attempt: stored}, outcome: r.run(stored, nil, "")}
+		if why := run.missed(); !strings.Contains(why, want) || (why == "") != (want == "") {
+			t.Errorf("got %q, want %q", why, want)
+		}
+	}
+}
+
+func TestANumberedCaseIsAimedAtOtherServicesAndReportsAMiss(t *testing.T) {
+	r, a, _ := try(t, oneBroker, services("audit", "stock"))
+	must(t, a.applyShrunk("1s pause service 2 for 1s; 2s kill service 2 after call for 1s"))
+	run := &ran{in: input{attempt: a}, outcome: r.run(a, nil, "")}
+	if why := run.missed(); !strings.Contains(why, "kill service 2 after call") {
+		t.Errorf("got %q", why)
+	}
+	variants := r.aimAgain(run.in, run)
+	if last := variants[len(variants)-2]; !strings.Contains(last.shrunk(), "kill service 4") || !last.hitsOthers {
+		t.Errorf("no variant for stock-2: %s", last.shrunk())
+	}
+}
+
+func TestAPassCountsRunsWithoutTheTestsFault(t *testing.T) {
+	r, a, o := try(t, oneBroker, func(c *Cluster) error {
+		send(c)
+		c.Fault("after 500 acks of orders-0: kill n1 for 1s")
+		c.Kill("n1")
+		c.Fault("pause n1 for 1s")
+		c.Calm()
+		return nil
+	})
+	o.Claims = nil
+	x := r.newExecutor(t)
+	for _, o := range []*outcome{&o, {}, {seen: seen{Unchecked: true}}} {
+		x.passed(t, a, o)
+	}
+	summary, _, _ := strings.Cut(x.passText(), "\n")
+	hasInOrder(t, summary, "2 runs passed", `in 1 of them a fault of the test was not injected, such as "pause n1 for 1s"`, "not checked: 1 more run")
+	if len(o.Uninjected) != 2 {
+		t.Errorf("not injected: %q", o.Uninjected)
+	}
+}
