@@ -11,6 +11,7 @@ import (
 	"trial/clock"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
+	"trial/internal/verdict"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
@@ -19,9 +20,10 @@ import (
 // from other goroutines. Time is virtual, and advances only in RunFor, Await and other methods that are documented to
 // wait. In [Live], any goroutine can use the cluster, and time also advances while all goroutines are blocked.
 //
-// Cluster implements the testing.T methods that assertion libraries need, so require.Equal(c, want, got) works. Such
-// failures are shrunk and replayed like any other.
+// Cluster implements the testing.T methods that assertion libraries need, so require.Equal(c, want, got) works. Unlike
+// failures reported to the testing.T, these can be added to the baseline.
 type Cluster struct {
+	runner     *runner
 	cfg        Config
 	seed       uint64
 	stage      *cluster.Stage
@@ -63,8 +65,9 @@ type Cluster struct {
 	outages       []rounds.Ended // under the faults that have stayed
 
 	// Only for Run.
-	mains        []uintptr           // of the services
-	syncClock    func(time.Duration) // see runner
+	scope        atomic.Pointer[scope] // of the test function
+	clock        *runClock             // nil if package time stays real
+	realClock    atomic.Pointer[verdict.Shortfall]
 	threads      []*thread
 	thread       *thread // that has its turn; nil if the test function or the simulation has
 	halted       bool    // no thread continues
@@ -93,6 +96,8 @@ type Cluster struct {
 type exit struct {
 	returned bool
 	stopped  atomic.Bool // by Fatalf, or because the run has ended
+	skipped  bool
+	skipText []string
 	panicked any
 	at       string // position in the test
 	trace    []byte // stack of the panic
@@ -117,6 +122,7 @@ func (c *Cluster) now() clock.Instant {
 // own gives the simulation to the calling goroutine, until it calls the result. In between it must not
 // wait. Every exported method that uses the simulation begins with it.
 func (c *Cluster) own() (leave func()) {
+	c.checkGoroutine()
 	if c.thread != nil {
 		c.thread.endIfDead()
 	}
@@ -154,7 +160,7 @@ func (c *Cluster) step(advance func() error) error {
 	c.stepping = true
 	err := advance()
 	c.stepping = false
-	c.followClock()
+	c.clock.fireTimers()
 	return cmp.Or(c.ended(), err)
 }
 
@@ -169,6 +175,7 @@ func (c *Cluster) until(what string, limit time.Duration, cond func() bool) erro
 	return c.step(func() error {
 		return c.stage.Await(what, clock.Duration(limit), func() bool {
 			c.stepping = false // between two events the condition may poll
+			c.clock.fireTimers()
 			met := c.halted || cond()
 			c.stepping = true
 			return met

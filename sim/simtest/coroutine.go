@@ -4,43 +4,45 @@ import (
 	"iter"
 	"sync/atomic"
 	"time"
+
+	"trial/sim/simtest/internal/self"
 )
 
 // coroutine is a goroutine that takes turns with the simulation. iter.Pull switches between them without Go's scheduler, whereas
 // each send on a channel would wake another OS thread.
 type coroutine struct {
-	next     func() (struct{}, bool)
-	yield    func(struct{}) bool
-	created  time.Time
-	patience time.Duration
-	// deadline is that of the current turn, counted from created. Whoever resets it to 0 ends the turn.
-	deadline atomic.Int64
-	stuck    bool
-	// lockedCaller says that the simulation is locked to an OS thread, as under the supervisor. Go can't switch from such a goroutine.
-	lockedCaller bool
+	next  func() (struct{}, bool)
+	yield func(struct{}) bool
+	turn  atomic.Int64 // odd while the coroutine runs; negative once the simulation has given up on it
 }
 
 // newCoroutine returns a coroutine whose first turn calls main.
-func newCoroutine(main func(), patience time.Duration, lockedCaller bool) *coroutine {
-	co := &coroutine{created: time.Now(), patience: patience, lockedCaller: lockedCaller}
-	co.unlocked(func() {
+func newCoroutine(main func(), patience time.Duration) *coroutine {
+	co := &coroutine{}
+	unlocked(func() {
 		co.next, _ = iter.Pull(func(yield func(struct{}) bool) {
+			self.NewFamily() // its timers are not the test's
 			co.yield = yield
 			ended := make(chan struct{})
 			go func() { // a goroutine of its own, because iter.Pull would pass runtime.Goexit on to the simulation
 				defer close(ended)
-				co.beginTurn()
-				defer co.endTurn()
+				co.advance()
+				defer co.advance()
 				main()
 			}()
-			co.watch(ended)
+			for turn := range stalls(ended, patience, co.turn.Load) {
+				if turn%2 == 1 && co.turn.CompareAndSwap(turn, -turn) {
+					yield(struct{}{}) // in the coroutine's place
+				}
+			}
 		})
 	})
 	return co
 }
 
-func (co *coroutine) unlocked(f func()) {
-	if !co.lockedCaller {
+// unlocked calls f on a goroutine that is not locked to an OS thread. A switch from a locked one would crash the process.
+func unlocked(f func()) {
+	if !self.Locked() {
 		f()
 		return
 	}
@@ -54,41 +56,39 @@ func (co *coroutine) unlocked(f func()) {
 
 // resume runs the coroutine until it suspends itself or ends. It returns false if that takes longer than the patience.
 func (co *coroutine) resume() bool {
-	co.unlocked(func() { co.next() })
-	return !co.stuck
+	unlocked(func() { co.next() })
+	return co.turn.Load() >= 0
 }
 
 // suspend is called by the coroutine, and waits for its next turn.
 func (co *coroutine) suspend() {
-	co.endTurn()
-	co.yield(struct{}{})
-	co.beginTurn()
+	co.advance()
+	unlocked(func() { co.yield(struct{}{}) })
+	co.advance()
 }
 
-// beginTurn is called by the coroutine, so that watch never yields before the simulation has switched to it.
-func (co *coroutine) beginTurn() { co.deadline.Store(int64(time.Since(co.created) + co.patience)) }
-
-// endTurn blocks forever if the simulation has already given up on this turn.
-func (co *coroutine) endTurn() {
-	if co.deadline.Swap(0) == 0 {
+// advance begins or ends a turn. It blocks forever if the simulation has given up on that turn.
+func (co *coroutine) advance() {
+	if turn := co.turn.Load(); turn < 0 || !co.turn.CompareAndSwap(turn, turn+1) {
 		select {}
 	}
 }
 
-// watch waits for the end of the coroutine. If a turn exceeds its deadline, it yields in the coroutine's place.
-func (co *coroutine) watch(ended <-chan struct{}) {
-	for wait := co.patience; ; {
-		select {
-		case <-ended:
-			return
-		case <-time.After(wait):
-		}
-		deadline := co.deadline.Load()
-		if wait = time.Duration(deadline) - time.Since(co.created); deadline == 0 {
-			wait = co.patience
-		} else if wait <= 0 && co.deadline.CompareAndSwap(deadline, 0) {
-			co.stuck = true
-			co.yield(struct{}{})
+// stalls waits for done. It yields the value of progress whenever that has stayed the same for the patience.
+func stalls(done <-chan struct{}, patience time.Duration, progress func() int64) iter.Seq[int64] {
+	const checks = 8
+	return func(yield func(int64) bool) {
+		for last, same := progress(), 0; ; {
+			select {
+			case <-done:
+				return
+			case <-time.After(patience / checks):
+			}
+			if now := progress(); now != last {
+				last, same = now, 0
+			} else if same++; same%checks == 0 && !yield(now) {
+				return
+			}
 		}
 	}
 }

@@ -19,7 +19,7 @@ func TestACoroutineEndsWithoutItsCaller(t *testing.T) {
 			co.suspend()
 			turns++
 			runtime.Goexit()
-		}, time.Minute, locked)
+		}, time.Minute)
 		if !co.resume() || turns != 1 || !co.resume() || turns != 2 {
 			t.Errorf("locked to a thread: %v; %d turns", locked, turns)
 		}

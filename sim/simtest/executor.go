@@ -235,9 +235,9 @@ func (x *executor) runAndCompare(run *ran, a attempt) {
 			run.outcome = second
 		}
 	}
-	if run.differs == "" && (run.in.twice || run.key() != "" || !x.isParallel()) { // see checkClock
+	if run.differs == "" {
 		x.nameUnsimulated(x.testOfRuns(), a, &run.outcome)
-	} else if run.differs != "" && run.key() != "" && len(run.outside) > 0 {
+	} else if run.key() != "" && len(run.outside) > 0 {
 		run.fails, run.differs = run.blameRealServers(), ""
 	}
 }

@@ -119,7 +119,7 @@ func (c *Cluster) stop() {
 	c.exit.stopped.Store(true)
 	if c.live != nil {
 		c.live.stop()
-	} else if c.thread != nil {
+	} else if c.thread != nil && c.thread.scope.Load().isMain() {
 		c.halted = true
 	}
 	runtime.Goexit()

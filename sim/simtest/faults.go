@@ -53,6 +53,7 @@ type size struct {
 }
 
 func (s *script) call(c *Cluster, format string, args ...any) {
+	c.checkGoroutine()
 	c.note(note{Kind: noteCall, At: c.now(), Text: fmt.Sprintf(format, args...)})
 }
 

@@ -15,6 +15,7 @@ import (
 	"trial/internal/service/coverage"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
+	"trial/sim/simtest/internal/property"
 )
 
 // Fuzz turns a [Run] or [Live] test function into a target for Go's fuzzer, which then chooses the seed and the faults:
@@ -48,6 +49,7 @@ func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
 		f.Fuzz(func(t *testing.T, _ uint64, _ []byte) { r.asChild(t) })
 		return
 	}
+	defer r.reportTo(f)()
 	r.prepare(f)
 	x := r.newExecutor(f)
 	startsWorkers := gotest.PrepareFuzzer(f)
@@ -74,11 +76,21 @@ func (r *runner) decode(t *testing.T, seed uint64, choices []byte) input {
 	return in
 }
 
+// allowF lets the function report to the testing.F, the only test that it has. Inside a fuzz target that would panic.
+func (r *runner) allowF() {
+	if common := fieldOf(r.test, "common"); common.IsValid() {
+		for _, owner := range []any{r.test, common.Addr().Interface()} { // each has such a field
+			*cmp.Or(property.Field[bool](owner, "inFuzzFn"), new(bool)) = false
+		}
+	}
+}
+
 // fuzzInTest runs an input without -fuzz. The stored failures, or a replay line, belong to the first one, because only inputs have subtests.
 func (x *executor) fuzzInTest(t *testing.T, seed uint64, choices []byte) {
 	t.Helper()
 	gotest.HideFuzzCallers(t)
 	x.t = t
+	x.allowF()
 	if !x.inline {
 		x.seeds = selectSeeds(t, x.cfg)
 		x.planReplayOrKept()
@@ -98,13 +110,14 @@ const fuzzerPatience = 8 * time.Second
 
 func (x *executor) fuzzInWorker(t *testing.T, seed uint64, choices []byte) {
 	t.Helper()
+	x.allowF()
 	r, in := x.runner, x.inputFor(x.decode(t, seed, choices).planned())
 	if r.procs != nil {
 		r.procs.deadline = time.Now().Add(fuzzerPatience)
 	}
 	o := r.onceAimed(t, &in.attempt, func() {})
 	switch key := o.key(); {
-	case key == clientLock:
+	case key == clientLock || o.skipped:
 	case key == timedOut:
 		r.leave(t, in, &o, slowSuffix)
 	case r.isFinding(in.attempt, &o, func(control attempt) outcome { return r.once(t, control) }):

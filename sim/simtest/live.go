@@ -183,6 +183,9 @@ func (c *LiveCluster) Dial(network, addr string) (net.Conn, error) {
 //   - A record survives a kill in memory: its first effect follows the death of the process that consumed it, without a
 //     redelivery or a store. Trial searches memory for the id in a second run, and erases it at the kill in a control
 //     run. If the effect then disappears, the pass is INCOMPLETE and names that memory.
+//   - A check passes only because a package variable of your modules outlives a process, as a deduplication map or a
+//     running total does. A control run resets those variables whenever a process ends. If a check then fails, the pass
+//     is INCOMPLETE and names the variable. A test examines up to six runs, half of them with redelivered records.
 //   - A panic or consumer stall disappears in a control run that resets package variables at each start, or also at
 //     each return. The test gets no verdict, and saves no regression case. The same happens if a service blocks on a
 //     package-level channel or sync.WaitGroup for Config.Patience.
@@ -200,8 +203,8 @@ func (c *LiveCluster) Dial(network, addr string) (net.Conn, error) {
 //
 // The detection is limited:
 //
-//   - It follows only the records checked by AtLeastOnce, Once and Within. It misses other state, such as a
-//     deduplication map.
+//   - An object that the test function creates and passes to run counts as a database, unless it buffers a record that
+//     AtLeastOnce, Once or Within checks. So create a service's caches inside run.
 //   - If the process also wrote to a store, including a log file or a fake logger, a buffer is found only if your own
 //     code keeps the id or value in it as text. A test examines two such runs per service, topic and Effects.
 //   - If the control runs crash, or can't erase an object that a fake also references, memory counts as a buffer if it
@@ -349,6 +352,7 @@ func (r *runner) play(t *testing.T, c *Cluster, want string) outcome {
 	if r.drawn != nil {
 		ofCase = laterCleanups(r.drawn.Rapid)
 	}
+	defer divertMessages(r.test, c.takeInLive)()
 	c.form()
 	if !c.Failed() && c.ended() == nil {
 		done := make(chan struct{})
@@ -363,7 +367,7 @@ func (r *runner) play(t *testing.T, c *Cluster, want string) outcome {
 				break
 			}
 			if !c.exit.returned && !c.exit.stopped.Load() && c.exit.panicked == nil {
-				c.failed(failure{failedT, c.now(), "the test failed"}) // the message is in the output
+				c.failedWithoutMessage()
 				break
 			}
 			c.endProbe()
@@ -380,7 +384,7 @@ func (r *runner) play(t *testing.T, c *Cluster, want string) outcome {
 	}
 	c.cleanUp(append(ofTest(), ofCase()...))
 	if t.Failed() && (!c.Failed() || c.tolerance != nil) {
-		c.failed(failure{failedT, c.now(), "the test failed"})
+		c.failedWithoutMessage()
 	}
 	r.endCase(c, &o)
 	if o.skipped {

@@ -43,7 +43,6 @@ type order struct {
 	Test string // t.Name() of the call
 	Call int    // which call of Run or Live in this test, counted from 1
 	artifacts
-	Clock      bool   // the function is one of Run; see compareClocks
 	Draws      []byte // see property.Case
 	Probe      *probeOrder
 	Built      []goprogram.Result
@@ -137,13 +136,8 @@ func (r *runner) asChild(t *testing.T) {
 	if !o.Deadline.IsZero() {
 		time.AfterFunc(time.Until(o.Deadline), tooSlow)
 	}
-	var out outcome
-	if o.Clock {
-		out = r.compareClocks(t, a, o.Want)
-	} else {
-		r.sink, r.clock = write, sharedClock(filepath.Join(runDir, fileClock))
-		out = r.untilResult(t, a, opts)
-	}
+	r.sink, r.clock = write, sharedClock(filepath.Join(runDir, fileClock))
+	out := r.untilResult(t, a, opts)
 	write(note{Kind: noteEnd, End: out.summary()})
 	afterCleanups(t, func() {
 		if t.Failed() && out.key() == "" && !out.skipped {

@@ -80,7 +80,8 @@ const (
 // wait for the same real time again, or has an end that its seed does not determine.
 func (o *outcome) endsTest() bool {
 	key := o.key()
-	return key == cClient || key == unsimulated || key == noProcess || key == timedOut || key == frozenKey || strings.HasPrefix(key, frozenKey+" ")
+	isSticky := key == failedT && !o.live // see runner.simulate
+	return isSticky || key == cClient || key == unsimulated || key == noProcess || key == timedOut || key == frozenKey || strings.HasPrefix(key, frozenKey+" ")
 }
 
 // frozen reports whether a process ended because a run took too long in real time. Before the crash, it printed
@@ -236,6 +237,3 @@ func (r *runner) raced(o *outcome, output string) {
 	}
 	o.fails = []failure{f}
 }
-
-// failedT is the key of a failure that was reported with a testing.T.
-const failedT = "testing.T"

@@ -22,6 +22,7 @@ type probeOrder struct {
 	Fresh     []memory.Origin // each process begins with the first content of these package variables
 	Apart     time.Duration   // the least time between the starts of two processes
 	AtReturn  bool            // Fresh also applies when the function of a service returns, and clean stops begin one after the other
+	Reset     *reset          // nil unless the end of a process resets the variables
 	Erasure   *erasure        // nil unless the Survivors are erased
 }
 
@@ -66,11 +67,17 @@ func (c *Cluster) followStarts(run func(context.Context, *Machine) error) func(c
 		c.note(note{Kind: noteStart, Nodes: []string{m.Name()}, Text: strconv.Itoa(traceback.Current().ID), Variables: p.atStart(c.Now)})
 		disk, _ := c.live.disks.LoadOrStore(m.Name(), &process.Disk{})
 		disk.(*process.Disk).Attach()
+		defer func() {
+			if isInT("FailNow") { // the run would wait for a service that no longer exists
+				c.failedWithoutMessage()
+				c.live.stop()
+			}
+		}()
 		if p == nil || !p.AtReturn {
 			return run(ctx, m)
 		}
 		err := run(p.stopInTurn(ctx, c.Now), m)
-		c.note(note{Kind: noteReturn, Variables: p.first.Restore()})
+		c.note(note{Kind: noteRestore, Variables: p.first.Restore()})
 		return err
 	}
 }
@@ -100,11 +107,11 @@ func (p *probe) atStart(now func() time.Duration) []string {
 	}
 	awaitTurn(&p.nextStart, now(), p.Apart)
 	switch {
-	case p.first == nil && p.Erasure != nil:
+	case p.first == nil && (p.Erasure != nil || p.Reset != nil):
 		p.first = p.heap.Snapshot([]memory.Origin{memory.Own})
 	case p.first == nil:
 		p.first = p.heap.Snapshot(p.Fresh)
-	case p.Erasure == nil:
+	case len(p.Fresh) > 0:
 		return p.first.Restore()
 	}
 	return nil
@@ -147,10 +154,16 @@ func (p *probe) atEffect(x promise.Effect) {
 // endProbe completes the survivors after the checks of the function.
 func (c *Cluster) endProbe() {
 	p := c.live.probe
-	if p == nil || p.Erasure != nil || len(p.Survivors) == 0 {
+	if p == nil || p.Erasure != nil {
 		return
 	}
 	defer c.own()()
+	if len(c.restored) == 0 {
+		c.resetVariables() // to learn whether the run has changed any
+	}
+	if len(p.Survivors) == 0 {
+		return
+	}
 	found, _ := p.holders()
 	for i := range p.Survivors {
 		p.Survivors[i].AtLast = found[i]

@@ -70,6 +70,7 @@ func Live[F LiveFunction](t *testing.T, cfg Config, fn F) {
 	t.Helper()
 	r := newRunner(t.Name(), cfg, fn)
 	r.call = gotest.CountCall(t)
+	defer r.reportTo(t)()
 	if runDir != "" {
 		r.asChild(t)
 		return

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"path"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"strconv"
@@ -38,6 +39,12 @@ func parseStacks(text string) (all []goroutine) {
 		all = append(all, goroutine{g, sourceFrames(frames)})
 	}
 	return all
+}
+
+// allStacks returns the goroutines of this process.
+func allStacks() []goroutine {
+	text := make([]byte, 16<<20)
+	return parseStacks(string(text[:runtime.Stack(text, true)]))
 }
 
 // sourceFrames leaves out the wrappers that the compiler generates.

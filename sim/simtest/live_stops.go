@@ -2,7 +2,6 @@ package simtest
 
 import (
 	"context"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -154,8 +153,7 @@ func (c *Cluster) mainGoroutine(machine string) string {
 // stacksBelow tells where a goroutine waits, and those in the user's code that it has started.
 func (r *runner) stacksBelow(main string) (lines []string) {
 	const mostGoroutines = 12
-	text := make([]byte, 4<<20)
-	all := parseStacks(string(text[:runtime.Stack(text, true)]))
+	all := allStacks()
 	family := xslices.Filter(all, func(g goroutine) bool { return strconv.Itoa(g.ID) == main })
 	for i := 0; i < len(family) && len(lines) < mostGoroutines; i++ {
 		g := family[i]

@@ -42,7 +42,7 @@ const (
 	noteSize     noteKind = "size"     // the function chooses a size that shrinking may reduce
 	noteOutside  noteKind = "outside"  // a connection to a real server
 	noteStart    noteKind = "start"    // of a process of a Service, with its machine and the id of its goroutine
-	noteReturn   noteKind = "return"   // of the function of a Service, with probeOrder.AtReturn
+	noteRestore  noteKind = "restore"  // of package variables, by a probe
 	noteBuild    noteKind = "build"    // the run ends, because it needs a Go package that is not built
 	noteCleanup  noteKind = "cleanup"  // the test has failed after the run, when its output had this size
 	noteEnd      noteKind = "end"      // the run is complete
@@ -74,7 +74,7 @@ func (c *Cluster) apply(n note) {
 		if c.live != nil {
 			c.live.mains[n.Nodes[0]] = n.Text
 		}
-	case noteReturn:
+	case noteRestore:
 		c.restored = xslices.Union(c.restored, n.Variables)
 	case noteBuild:
 		c.script.unbuilt = n.Build

@@ -38,6 +38,9 @@ func runnerOf(c *property.Case) *runner {
 		begun := time.Now()
 		c.Test.Cleanup(func() {
 			properties.Delete(c.Test)
+			if t, ok := c.Test.(*testing.T); ok && t.Skipped() {
+				return
+			}
 			if r.emptyCases == r.passes && r.passes > 1 { // rapid has failed the test, without the reason
 				for _, complaint := range r.complaints(c.Test) {
 					c.Test.Log(escape.Text(complaint.Text))
@@ -71,13 +74,14 @@ func runCase(c property.Case) (property.Outcome, error) {
 	p, err := r.cfg.guidedPlan(c.Seed, c.Faults)
 	err = cmp.Or(r.cfg.checkGuided("rapid", "-rapid.checks"), err)
 	t, isTest := c.Test.(*testing.T)
+	defer r.reportTo(c.Test)()
 	switch {
 	case err != nil:
 		return property.Outcome{}, err
 	case r.live && (!isTest || c.Draws == nil || gotest.IsFuzzWorker()):
 		return property.Outcome{}, errors.New("a function that takes a *LiveCluster needs rapid.Check with a *testing.T, and the rapid version in Trial's go.mod; to fuzz it, use simtest.Fuzz")
 	case c.Wanted:
-		c.Begin(r.live)
+		c.Begin()
 		r.asChild(t)
 	case runDir != "" && (r.live || !c.Precedes):
 		return property.Outcome{}, nil
@@ -87,6 +91,9 @@ func runCase(c property.Case) (property.Outcome, error) {
 	r.prepare(c.Test)
 	a := r.attemptOf(p)
 	o := r.runOrRecall(a)
+	if o.skipped && !r.live && isTest { // by the testing.T, which means the whole test; rapid's own Skip is a panic
+		t.Skip(strings.Join(o.output, "\n"))
+	}
 	r.progress.afterCase(r.name, &o)
 	return r.judgeCase(a, &o), nil
 }

@@ -1,87 +1,207 @@
 package simtest
 
 import (
-	"os"
-	"regexp"
+	"cmp"
+	"fmt"
+	"path"
+	"reflect"
 	"runtime"
 	"slices"
-	"testing"
-	"testing/synctest"
+	"sort"
+	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
+	"unsafe"
 
-	"trial/internal/reuse"
-	"trial/sim/internal/gotest"
+	"trial/internal/verdict"
+	"trial/internal/xslices"
+	"trial/sim"
+	"trial/sim/simtest/internal/calls"
+	"trial/sim/simtest/internal/memory"
 )
 
-// clockUse is what is known about the real clock in a test of Run. Parallel runs do not use it.
-type clockUse struct {
-	afterPass, afterFailure bool // the clocks were compared then
-	decides                 bool // the verdict differs with a virtual clock
+// In Run, package time gives virtual time to the test function and the services, wherever they call it. Its calls into the runtime
+// are redirected to the functions in this file, which pass on those of all other goroutines. A testing/synctest bubble can't do
+// that job: it crashes the process once one of its timers or channels is used outside, as when t.Context ends.
+
+var (
+	realNow        atomic.Pointer[func() (sec int64, nsec int32, mono int64)]
+	realNano       atomic.Pointer[func() int64]
+	realNewTimer   atomic.Pointer[func(when, period int64, f func(any, uintptr, int64), arg any, channel unsafe.Pointer) *time.Timer]
+	realResetTimer atomic.Pointer[func(t *time.Timer, when, period int64) bool]
+)
+
+// redirectClock reports whether the platform allows that.
+var redirectClock = sync.OnceValue(func() bool {
+	timers, resets := []any{time.NewTimer, time.NewTicker, time.AfterFunc}, []any{(*time.Timer).Reset, (*time.Ticker).Reset}
+	return calls.Redirect("time.runtimeNow", clockNow, &realNow, time.Now) &&
+		calls.Redirect("time.runtimeNano", clockNano, &realNano, slices.Concat([]any{time.Since, time.Until}, timers, resets)...) &&
+		calls.Redirect("time.newTimer", clockNewTimer, &realNewTimer, timers...) &&
+		calls.Redirect("time.resetTimer", clockResetTimer, &realResetTimer, resets...)
+})
+
+func nanotime() int64 { return (*realNano.Load())() }
+
+// runClock is package time for one run.
+type runClock struct {
+	c *Cluster
+	// origin is the real monotonic time at the start of the run, so that time.Since also works for a Time from before it.
+	origin int64
+	timers []timer // in the order in which they are due
 }
 
-// checkClock compares the clocks for the first failure of a test with services, and for its first pass if their source has a use of
-// the clock. That needs another process, because a bubble ends a program whose variables keep its timers or channels.
-// Of parallel runs any may end first, so it compares the clocks for each one that it gets.
-func (r *runner) checkClock(t testing.TB, a attempt, o *outcome) {
-	t.Helper()
-	use := &r.clockUse
-	if r.isParallel() {
-		use = &clockUse{}
+// timer is a real timer that also fires when virtual time reaches it.
+type timer struct {
+	*time.Timer
+	when, period int64
+	expire       func() // of a context; nil if the timer has a channel
+}
+
+func newRunClock(c *Cluster) *runClock {
+	if !redirectClock() {
+		return nil
 	}
-	failed, compared := o.key() != "", &use.afterPass
-	if failed {
-		compared = &use.afterFailure
+	return &runClock{c: c, origin: nanotime()}
+}
+
+func (k *runClock) nano() int64 { return k.origin + int64(k.c.Now()) }
+
+// clockOfCaller returns nil if the calling goroutine gets real time.
+func clockOfCaller() *runClock {
+	s := currentScope()
+	switch {
+	case s == nil || s.c.clock == nil || s.machine == "" && s.c.cfg.Engine != nil: // another engine runs on the test's goroutine
+	case s.isMain():
+		return s.c.clock
+	default:
+		s.c.noteRealClock("on a goroutine that " + s.name() + " started")
 	}
-	isPossible := len(o.mains) > 0 && runDir == "" && !r.cfg.realBrokers() && !gotest.IsFuzzWorker() && (r.drawn == nil || r.drawn.Draws != nil)
-	if isPossible && !*compared && !use.decides && (failed || slices.ContainsFunc(o.mains, mentionsClock)) {
-		exe, _ := os.Executable() // without it the comparison has no result
-		p := r.newProcesses(t, exe)
-		p.deadline = time.Now().Add(2 * r.cfg.Patience)
-		other := p.run(a, order{Clock: true, Want: o.key()})
-		o.usesClock = other.key() == unsimulated
-		use.decides = o.usesClock && (failed || other.Broken != "")
+	return nil
+}
+
+func clockNow() (sec int64, nsec int32, mono int64) {
+	k := clockOfCaller()
+	if k == nil {
+		return (*realNow.Load())()
 	}
-	*compared = true
-	if use.decides {
-		o.fails = []failure{{unsimulated, unknown, realClockText}}
+	wall := time.UnixMilli(sim.DefaultEpochMs).Add(k.c.Now())
+	return wall.Unix(), int32(wall.Nanosecond()), k.nano()
+}
+
+func clockNano() int64 {
+	if k := clockOfCaller(); k != nil {
+		return k.nano()
+	}
+	return nanotime()
+}
+
+func clockNewTimer(when, period int64, f func(any, uintptr, int64), arg any, channel unsafe.Pointer) *time.Timer {
+	k := clockOfCaller()
+	t := (*realNewTimer.Load())(k.realWhen(when), period, f, arg, channel)
+	expire, isFunc := arg.(func())
+	k.follow(timer{t, when, period, expire}, !isFunc || k != nil && strings.HasPrefix(nameOf(expire), "context."))
+	return t
+}
+
+func clockResetTimer(t *time.Timer, when, period int64) bool {
+	k := clockOfCaller()
+	k.follow(timer{t, when, period, nil}, t.C != nil)
+	return (*realResetTimer.Load())(t, k.realWhen(when), period)
+}
+
+func nameOf(function any) string {
+	return runtime.FuncForPC(reflect.ValueOf(function).Pointer()).Name()
+}
+
+// realWhen converts a virtual deadline. So code that blocks on a timer, which stops virtual time, continues after the real delay.
+func (k *runClock) realWhen(when int64) int64 {
+	if k == nil {
+		return when
+	}
+	const century = int64(100 * 365 * 24 * time.Hour) // against an overflow
+	return nanotime() + min(when-k.nano(), century)
+}
+
+// follow lets a timer fire in virtual time. That isn't possible for time.AfterFunc, whose callback needs a goroutine.
+func (k *runClock) follow(t timer, isPossible bool) {
+	switch {
+	case k == nil:
+	case isPossible:
+		k.timers = slices.DeleteFunc(k.timers, func(old timer) bool { return old.Timer == t.Timer })
+		k.timers = slices.Insert(k.timers, sort.Search(len(k.timers), func(i int) bool { return k.timers[i].when > t.when }), t)
+	default:
+		k.c.noteRealClock("for a callback")
 	}
 }
 
-var clockCall = regexp.MustCompile(`\btime\.(Now|Since|Until|After|AfterFunc|NewTimer|NewTicker|Tick)\(|\bcontext\.With(Timeout|Deadline)`)
-
-// mentionsClock reports whether the file of a function has a use of the clock.
-func mentionsClock(pc uintptr) bool {
-	file, _ := runtime.FuncForPC(pc).FileLine(pc)
-	source, _ := os.ReadFile(file) // a binary may run without its source
-	return clockCall.Match(source)
-}
-
-// compareClocks runs an attempt with a clock that stands still, as the real one nearly does, and with one that follows virtual time.
-// The result fails if only the first run has the key want, or if a run without a failure differs.
-func (r *runner) compareClocks(t *testing.T, a attempt, want string) outcome {
-	reuse.UseBubbles()
-	done, never := make(chan outcome), make(chan struct{})
-	go synctest.Test(t, func(*testing.T) {
-		rewind := func() {}
-		if r.drawn != nil {
-			rewind = r.drawn.Mark()
+// fireTimers precedes the user's code whenever virtual time may have passed.
+func (k *runClock) fireTimers() {
+	for k != nil && len(k.timers) > 0 && k.timers[0].when <= k.nano() {
+		t := k.timers[0]
+		if k.timers = k.timers[1:]; !t.Stop() {
+			continue
+		} else if t.expire != nil {
+			t.expire()
+			continue
 		}
-		still, begun := r.run(a, nil, ""), time.Now()
-		rewind()
-		r.syncClock = func(now time.Duration) { time.Sleep(time.Until(begun.Add(now))) }
-		moving := r.run(a, nil, "")
-		o := outcome{seen: moving.seen}
-		if still.key() == want && (moving.key() != want || want == "" && (differ(&still, &moving) != "" || still.effects != moving.effects)) {
-			o.fails = []failure{{key: unsimulated}}
+		late := k.nano() - t.when
+		if t.period > 0 {
+			t.when += late - late%t.period + t.period
+			(*realResetTimer.Load())(t.Timer, k.realWhen(t.when), t.period)
+			k.follow(t, true)
 		}
-		done <- o
-		<-never // the function may have left goroutines
+		select {
+		case *(*chan time.Time)(unsafe.Pointer(&t.C)) <- time.Now().Add(-time.Duration(late)):
+		default:
+		}
+	}
+}
+
+// realClock is the subject of the coverage gap for a call that got real time.
+const realClock = "real clock"
+
+func realClockGap(at, callee, how string) verdict.Shortfall {
+	return verdict.Shortfall{Subject: realClock, Text: fmt.Sprintf("%s calls %s %s, which gets the real clock in simtest.Run, so faults "+
+		"and waits take no time for that code. Use Cluster.Now and Process.Sleep, or simtest.Live", at, callee, how)}
+}
+
+// noteRealClock notes the first such call of a run, unless the standard library has made it, as for a log line.
+func (c *Cluster) noteRealClock(how string) {
+	if c.realClock.Load() != nil {
+		return
+	}
+	r := c.runner
+	caller := xslices.Find(callers(), func(f *frame) bool {
+		return !r.isTest(*f) && packagePath(f.fn) != "time" && packagePath(f.fn) != "context"
 	})
-	return <-done
+	if caller != nil && r.originOf(caller.fn, caller.file) >= memory.Library {
+		at, callee := r.callOfUser()
+		c.realClock.CompareAndSwap(nil, new(realClockGap(at, callee, how)))
+	}
 }
 
-func (c *Cluster) followClock() {
-	if c.syncClock != nil {
-		c.syncClock(c.Now())
+var clockReaders = []string{"time.Now", "time.Since", "time.Until", "time.NewTimer", "time.NewTicker", "time.After", "time.AfterFunc", "time.Tick",
+	"context.WithTimeout", "context.WithTimeoutCause", "context.WithDeadline", "context.WithDeadlineCause"}
+
+// findRealClock is for platforms where the clock stays real. It follows the direct calls of a service through the user's code.
+func (r *runner) findRealClock(main any) *verdict.Shortfall {
+	key := reflect.ValueOf(main).Pointer()
+	gap, known := r.clockCalls.Load(key)
+	if known {
+		return gap.(*verdict.Shortfall)
 	}
+	frameAt := func(pc uintptr) frame {
+		f := runtime.FuncForPC(pc)
+		file, line := f.FileLine(pc)
+		return frame{f.Name(), file, fmt.Sprint(line)}
+	}
+	var found *verdict.Shortfall
+	for c := range calls.From(main, func(f *runtime.Func) bool { return r.owns(frameAt(f.Entry())) && !r.isTest(frameAt(f.Entry())) }) {
+		if slices.Contains(clockReaders, c.Callee.Name()) {
+			found = cmp.Or(found, new(realClockGap(frameAt(c.At).at(), path.Base(c.Callee.Name()), "on "+runtime.GOOS+"/"+runtime.GOARCH)))
+		}
+	}
+	r.clockCalls.Store(key, found)
+	return found
 }

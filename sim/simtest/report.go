@@ -17,6 +17,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/report/overview"
 	"trial/internal/service/promise"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
@@ -113,6 +114,9 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	b.WriteString(r.durationNotes(o.TinyDurations))
 	if len(o.outside) > 0 {
 		b.WriteString("note:   " + o.realServers() + "\n")
+	}
+	for _, gap := range xslices.Filter(o.Gaps, func(s verdict.Shortfall) bool { return s.Subject == realClock }) {
+		b.WriteString("note:   this may be the cause: " + gap.Text + "\n")
 	}
 	b.WriteString(o.access())
 	b.WriteString(o.faultsExcept(len(was.struck()), how.runs, o.faultsInEvents()))

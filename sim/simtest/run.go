@@ -43,14 +43,20 @@ type Function interface {
 // Run calls fn once for each seed, each time with a new cluster. Each seed is a subtest named after the seed. fn uses
 // simulated clients; to test code that uses a real client library, call [Live]. The package documentation describes
 // failure reports and the environment variables that select seeds.
+//
+// fn and its services may report to t, as in assert.Equal(t, ...). The first error then ends that seed, as Fatalf
+// would, and is shrunk and replayed; Cluster.Errorf lets the run continue. t.Skip skips the seed. A run also fails if
+// it waits for a channel or a lock for Config.Patience.
+//
+// On linux/amd64, time.Now, timers, tickers and context deadlines follow virtual time in fn and its services, and
+// os.Exit or log.Fatal fails the seed. time.Sleep and a blocking receive from a timer take real time, while virtual time
+// stands still. time.AfterFunc and further goroutines get the real clock, which makes a pass INCOMPLETE. Elsewhere the
+// clock is always real, a pass is INCOMPLETE if a service reaches it through direct calls, and os.Exit ends all tests.
 func Run[F Function](t *testing.T, cfg Config, fn F) {
 	t.Helper()
 	r := newRunner(t.Name(), cfg, fn)
 	r.call = gotest.CountCall(t)
-	if childOrder().Clock {
-		r.asChild(t)
-		return
-	}
+	defer r.reportTo(t)()
 	defer lessgc.Borrow()()
 	r.newExecutor(t).test()
 }
@@ -99,8 +105,7 @@ type runner struct {
 
 	*totals
 	drawn *property.Case // nil unless rapid has chosen the run
-	// syncClock, unless it is nil, gets the virtual time before code of the user runs; see compareClocks.
-	syncClock func(time.Duration)
+	test  testing.TB     // see reportTo; may be nil
 
 	// Only for Live.
 	live    bool
@@ -159,13 +164,9 @@ type outcome struct {
 	ends    []string // of processes of services that no fault caused, and differences from real crashes
 
 	// Only for Run.
-	effects  int
-	mains    []uintptr // the code of its services; their closures would keep the whole run in memory
 	panicked any
 	// betweenSteps and handovers have the faults of further runs, if the attempt records steps.
 	betweenSteps, handovers []faults.Schedule
-	// usesClock says that the run has passed, but differs with a virtual clock.
-	usesClock bool
 
 	// Only for Live.
 	live    bool
@@ -213,6 +214,8 @@ type seen struct {
 	Unfired      map[string]string // why faults of the plan had no effect, by faultKey
 
 	Survivors, Examined []survivor // the latter are those of its probe
+	Ended               string     // the first machine of a Service whose process has ended
+	Redelivered         bool       // a record has come again after such an end, without a second effect
 	StandsStill         bool       // the first failure is work that has ceased, or a wait that has timed out
 
 	FirstLoss    promise.FirstLoss // of the first failure
@@ -287,28 +290,38 @@ func (r *runner) runWith(a attempt, trace io.Writer, files artifacts, want strin
 // simulate gives the run a goroutine, so that Fatalf can end the function. The supervisor of another engine needs the whole
 // run on that one goroutine.
 func (r *runner) simulate(a attempt, trace io.Writer, files artifacts, want string) outcome {
-	done := make(chan outcome)
+	var o outcome
+	c, done := r.cluster(a), make(chan struct{})
+	hasFailed := func() bool { return r.test != nil && !r.isParallel() && r.test.Failed() }
+	hadFailed := hasFailed()
 	go func() {
 		opts := run.RunOptions{Trace: trace}
 		rec := files.record(&opts)
 		opts.Margin, opts.BlackBox = true, a.recordsSteps
-		c := r.cluster(a)
 		c.open(a, opts)
 		plays := len(c.fails) == 0 && c.stage.Err() == nil
 		defer func() {
 			if plays {
 				c.ending()
 			}
-			o := c.finish(want)
+			o = c.finish(want)
 			rec.write(c, a.plan, &o)
 			c.endThreads()
-			done <- o
+			close(done)
 		}()
 		if plays {
+			c.clock = newRunClock(c)
+			defer c.enterScope("", &c.scope)()
 			c.play(r.fn)
 		}
 	}()
-	return r.withoutAccepted(a, <-done)
+	if blocked := c.awaitRun(done); blocked != nil {
+		return *blocked
+	}
+	if o.key() == "" && !hadFailed && hasFailed() { // it stays failed, so no other run can show this
+		o.fails = []failure{{failedT, unknown, "the test failed in this run, through t.Fail, a subtest or a data race"}}
+	}
+	return r.withoutAccepted(a, o)
 }
 
 // open starts the simulation of a run of Run.
@@ -330,12 +343,15 @@ func (c *Cluster) open(a attempt, opts run.RunOptions) {
 
 // finish ends a run of Run.
 func (c *Cluster) finish(want string) outcome {
-	o := outcome{panicked: c.exit.panicked, mains: c.mains, betweenSteps: c.faultsBetweenSteps(), handovers: c.handovers()}
+	o := outcome{panicked: c.exit.panicked, betweenSteps: c.faultsBetweenSteps(), handovers: c.handovers()}
 	if c.clientFaults.begun {
 		c.seen.Machines = len(run.Machines(c.stage))
 	}
 	c.halted = true
-	if c.stepping || c.recordsSteps || len(c.fails) > 0 && c.fails[0].key == want { // the first means that the function has ended inside an event
+	if c.exit.skipped && len(c.fails) == 0 {
+		c.stage.Abandon()
+		return outcome{skipped: true, output: c.exit.skipText}
+	} else if c.stepping || c.recordsSteps || len(c.fails) > 0 && c.fails[0].key == want { // the first means that the function has ended inside an event
 		c.stage.Abandon()
 	} else {
 		run.EndMachines(c.stage)
@@ -350,8 +366,8 @@ func (c *Cluster) finish(want string) outcome {
 		o.tellEnds(s, len(c.fails) > 0)
 		c.noteExits(s)
 	}
-	for _, e := range c.effects {
-		o.effects += len(e.all())
+	if gap := c.realClock.Load(); gap != nil && len(c.services) > 0 {
+		c.seen.Gaps = append(c.seen.Gaps, *gap)
 	}
 	o.fails, o.script, o.lines, o.seen = c.fails, c.script, c.lines, c.seen
 	return o
@@ -362,7 +378,7 @@ func (r *runner) cluster(a attempt) *Cluster {
 	return &Cluster{
 		topicNames: xslices.Map(r.cfg.Topics, func(t Topic) string { return t.Name }),
 		cfg:        r.cfg, seed: a.plan.Seed, brokers: a.plan.BrokerNames(), rng: rand.New(rand.NewPCG(a.plan.Seed, 1)), script: script{skip: a.skip, limits: a.sizes, waiting: map[string]string{}}, where: locator(r.dirs), sink: r.sink,
-		syncClock: r.syncClock, tolerance: a.tolerance, dirs: r.dirs, references: a.references, recordsSteps: a.recordsSteps, hasty: a.hasty,
+		runner: r, tolerance: a.tolerance, dirs: r.dirs, references: a.references, recordsSteps: a.recordsSteps, hasty: a.hasty,
 	}
 }
 
@@ -395,6 +411,8 @@ func (c *Cluster) play(fn func(*Cluster) error) {
 	defer func() {
 		if p := recover(); p != nil {
 			c.panicked(p)
+		} else if c.live == nil && !c.exit.returned && !c.exit.stopped.Load() {
+			c.goexited()
 		}
 		for _, check := range c.lateChecks {
 			check()
@@ -424,18 +442,13 @@ func (c *Cluster) panicked(p any) {
 	c.exit.panicked, c.exit.at, c.exit.trace = p, c.where(), debug.Stack()
 }
 
-const failNowText = "the function called FailNow on a testing.T; call Cluster.Fatalf instead, so that the failure can be shrunk and replayed"
-
 // panicRule is violated by a program that panics.
 const panicRule = "ASSERT"
 
 // ending records how the function ended.
 func (c *Cluster) ending() {
-	switch e := &c.exit; {
-	case e.panicked != nil:
+	if e := &c.exit; e.panicked != nil {
 		c.failed(failure{"panic " + e.at, c.now(), fmt.Sprintf("%s: panic: %v", e.at, e.panicked)})
-	case !e.returned && !e.stopped.Load():
-		c.failed(failure{"FailNow", c.now(), failNowText})
 	}
 }
 
@@ -502,7 +515,7 @@ func differ(a, b *outcome) string {
 		return "no further call"
 	}
 	same, reasons := "Does a variable outside the function keep state from the previous run?",
-		"The function must depend only on the seed: no map iteration order, no time.Now, no math/rand (use Cluster.Rand), no goroutine,\n"+
+		"The function must depend only on the seed: no map iteration order, no real clock, no math/rand (use Cluster.Rand), no goroutine,\n"+
 			"and no variable outside the function that keeps state from the previous run. A service with a real database needs try.Test."
 	if a.live {
 		same = "Does the function or a service use something outside the simulation: a real socket, a file that another run has changed,\n" +

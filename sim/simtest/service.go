@@ -2,7 +2,6 @@ package simtest
 
 import (
 	"fmt"
-	"reflect"
 	"slices"
 	"time"
 
@@ -32,7 +31,7 @@ import (
 // plan, their times are relative to the start of the first service.
 //
 // The instances and the test function take turns, so they need no locks. main must not start goroutines, and may block
-// only in this package's methods, with no runtime.LockOSThread in effect.
+// only in this package's methods. [Run] describes what package time, log.Fatal and the testing.T do there.
 func (c *Cluster) Service(name string, replicas int, main func(p *Process) error) {
 	c.outsideServices("Service")
 	if c.live != nil {
@@ -47,7 +46,9 @@ func (c *Cluster) Service(name string, replicas int, main func(p *Process) error
 		c.must(run.StartMachine(c.stage, m.name, func(host *run.Process) run.Code { return c.newThread(m, host) }))
 		s.machines = append(s.machines, m.name)
 	}
-	c.services, c.mains = append(c.services, s), append(c.mains, reflect.ValueOf(main).Pointer())
+	if c.services = append(c.services, s); c.clock == nil {
+		c.realClock.CompareAndSwap(nil, c.runner.findRealClock(main))
+	}
 	c.beginClientFaults()
 }
 

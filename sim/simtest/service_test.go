@@ -71,7 +71,7 @@ func TestWhatAServiceMayDo(t *testing.T) {
 			p.GroupConsumer("g", "orders", NewProtocol, shortSession)
 			return nil
 		},
-		`testing\.T.*Fatalf`:            func(*Cluster, *Process) error { (&testing.T{}).SkipNow(); return nil },
+		`_test.go:\d+: FailNow`:         func(*Cluster, *Process) error { (&testing.T{}).FailNow(); return nil },
 		`start it with the Process`:     func(c *Cluster, _ *Process) error { c.Producer("p"); return nil },
 		`Calm is for the test function`: func(c *Cluster, _ *Process) error { c.Calm(); return nil },
 		`(?s)NoCrashLoop: .*no disk`:    func(*Cluster, *Process) error { return errors.New("no disk") },
@@ -91,7 +91,7 @@ func TestAServiceThatBlocksIsNamed(t *testing.T) {
 		c.Service("app", 1, func(*Process) error { select {} })
 		c.RunFor(time.Second)
 	}))
-	if !o.endsTest() || o.key() != frozenKey || !strings.Contains(o.fails[0].text, "app-1 ") {
+	if !o.endsTest() || !strings.HasPrefix(o.key(), frozenKey+" service_test.go:") || !strings.Contains(o.fails[0].text, "app-1 ") {
 		t.Error(o.fails)
 	}
 }

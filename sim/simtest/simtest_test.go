@@ -121,7 +121,7 @@ func TestWhatCountsAsAFailure(t *testing.T) {
 		{"a check", calm, func(c *Cluster) error { send(c); c.Check(false, "bad"); return nil }, `: bad`},
 		{"a returned error", calm, func(c *Cluster) error { send(c); return errors.New("oh") }, `^the function returned: oh`},
 		{"a panic", calm, func(c *Cluster) error { send(c); var none []int; return fmt.Errorf("%d", none[c.Seed()%7]) }, `^simtest_test.go:\d+: panic: runtime error: index out of range`},
-		{"FailNow of a testing.T", calm, func(c *Cluster) error { send(c); (&testing.T{}).SkipNow(); return nil }, `testing\.T.*Fatalf`},
+		{"FailNow of a testing.T", calm, func(c *Cluster) error { send(c); (&testing.T{}).FailNow(); return nil }, `^simtest_test.go:\d+: FailNow`},
 		{"waiting in vain", calm, func(c *Cluster) error {
 			send(c)
 			c.AwaitWithin(time.Second, c.Producer("q").Acked(3), ISRFull())

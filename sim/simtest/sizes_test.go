@@ -69,8 +69,8 @@ func TestAnOutcomeDoesNotKeepItsRunInMemory(t *testing.T) {
 	for i := 0; i < 100 && cluster.Value() != nil; i++ { // the goroutine of the run may still be ending
 		runtime.GC()
 	}
-	if cluster.Value() != nil || len(o.mains) != 1 {
-		t.Errorf("the cluster is still reachable, or the outcome has %d services", len(o.mains))
+	if cluster.Value() != nil || o.Services != 1 {
+		t.Errorf("the cluster is still reachable, or the outcome has %d services", o.Services)
 	}
 }
 

@@ -110,7 +110,7 @@ func (c *Cluster) targetOf(machine string) (targets []faults.Target) {
 
 // failBetweenSteps follows the passing run of a seed. It returns the first run that fails without faults or with aimed ones, or nil.
 func (x *executor) failBetweenSteps(a search.Attempt, passed *ran, isOver func() bool) *ran {
-	in, hasSteps, mayStop := passed.in, len(passed.mains) > 0, x.cfg.allows(service.Deployments)
+	in, hasSteps, mayStop := passed.in, passed.Services > 0, x.cfg.allows(service.Deployments)
 	if !in.aimsAtSteps || !hasSteps || passed.key() != "" || passed.differs != "" || !x.cfg.mayKill() && !mayStop || x.cfg.realBrokers() || !x.cfg.keepsDrawnFaults(in.plan) {
 		return nil
 	}

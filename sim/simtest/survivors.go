@@ -59,6 +59,10 @@ func (c *Cluster) noteEnd(machine string, called time.Duration) {
 	end := promise.ProcessEnd{Machine: machine, At: time.Duration(c.stage.Now())}
 	c.live.ends = append(c.live.ends, processEnd{end, called})
 	c.live.probe.atEnd(end)
+	c.resetVariables()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.seen.Ended = cmp.Or(c.seen.Ended, machine)
 }
 
 // noteSurvivor adds the stores that the tap does not see. The caller owns the simulation.

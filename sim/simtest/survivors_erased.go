@@ -95,9 +95,9 @@ func (r *runner) erase(a attempt, list []survivor, e erasure) []survivor {
 func (p *probe) erase() {
 	e := p.Erasure
 	p.heap.Erase(p.mains, e.Holders, p.blot)
-	p.first.RestoreContainers(func(variable string) bool {
+	p.first.RestoreSome(func(variable string, ofLibrary bool) bool {
 		isTheirs := slices.ContainsFunc(e.Holders, func(h memory.Holder) bool { return h.Variable == variable })
-		return e.Restore == ownVariables || e.Restore == theirVariables && isTheirs
+		return !ofLibrary && (e.Restore == ownVariables || e.Restore == theirVariables && isTheirs)
 	})
 	found, _ := p.holders()
 	for i := range p.Survivors {

@@ -2,9 +2,9 @@ package simtest
 
 import (
 	"errors"
-	"fmt"
 	"runtime"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"trial/clock"
@@ -23,6 +23,7 @@ type thread struct {
 	members []*consumer // its group consumers
 
 	co      *coroutine
+	scope   atomic.Pointer[scope]
 	ready   func() bool // whether it can continue; nil if it can
 	request func()      // what the goroutine of the simulation does for it next; may be nil
 
@@ -49,12 +50,13 @@ func (c *Cluster) newThread(r *replica, host *run.Process) *thread {
 // start gives the thread a goroutine, which calls code at its next turn.
 func (t *thread) start(code func()) {
 	t.returned, t.ready = false, nil
-	t.co = newCoroutine(func() { t.run(code) }, t.c.cfg.Patience, run.EngineOf(t.c.stage) != nil)
+	t.co = newCoroutine(func() { t.run(code) }, t.c.cfg.Patience)
 }
 
 // run is the goroutine. code must set t.request before it returns.
 func (t *thread) run(code func()) {
 	c := t.c
+	defer c.enterScope(t.replica.name, &t.scope)()
 	defer func() {
 		switch p := recover(); {
 		case t.dead:
@@ -64,8 +66,7 @@ func (t *thread) run(code func()) {
 		case t.stopped:
 			t.request = t.host.Close
 		case t.request == nil && !c.halted:
-			c.failed(failure{"FailNow", c.now(), failNowText})
-			c.halted = true
+			c.goexited()
 		}
 		t.returned = true
 	}()
@@ -99,13 +100,14 @@ func (t *thread) Continue() {
 	if t.returned || c.halted || t.ready != nil && !t.ready() {
 		return
 	}
-	c.followClock()
-	back := t.giveTurn()
-	if !back {
-		c.failed(failure{frozenKey, c.now(), fmt.Sprintf("virtual time has stopped: %s did not call a blocking simtest method for %v of real time. "+
-			"A service must not wait for a channel, a lock or time.Sleep; use Process.Sleep or Await. If it is only slow, raise Config.Patience", t.replica.name, c.cfg.Patience)})
+	c.clock.fireTimers()
+	if !t.giveTurn() {
+		f, _ := t.scope.Load().frozen()
+		f.at, c.halted = c.now(), true
+		c.failed(f)
 		c.stop()
 	}
+	c.halted = c.halted || c.exit.stopped.Load() // a goroutine that the service has started can't set it
 	if f := t.request; f != nil {
 		t.request = nil
 		f()
@@ -153,6 +155,7 @@ func (t *thread) outside(f func()) {
 
 // atEffect is the moment before or after an effect.
 func (t *thread) atEffect(when faults.Moment) {
+	t.c.checkGoroutine()
 	if when == faults.Before {
 		t.c.noteStep(faults.CallRequest)
 	}

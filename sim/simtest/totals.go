@@ -40,7 +40,7 @@ type totals struct {
 	cases      map[string][]outcome // see runOrRecall
 	examined   []string             // the kinds of survivors, once for each examined run, and the subjects of their shortfalls
 	blamed     sync.Map             // see blameVariables
-	clockUse   clockUse
+	clockCalls sync.Map             // see findRealClock
 	references keptReferences
 	shown      overview.Evidence
 	repairs    repairTotals
@@ -93,9 +93,7 @@ func (r *runner) passed(t testing.TB, a attempt, o *outcome) {
 		r.unshared = o.SkippedShares
 	}
 	r.checkSurvivors(t, a, o)
-	if o.usesClock {
-		r.leaveOut(t, "real clock", realClockText)
-	}
+	r.checkVariables(t, a, o)
 }
 
 // warnOfGap prints a coverage gap once, and adds it to the page.

@@ -13,8 +13,6 @@ const unsimulated = "not simulated"
 const (
 	realServerText = "A real database or another real server is not simulated: all runs share its data, and virtual time stops until it responds. " +
 		"Use Cluster.Transaction or a fake in its place, or run the whole program beside its database with try.Test"
-	realClockText = "the test depends on the real clock, which simtest.Run does not simulate: time.Now, timers and the deadlines of contexts do not follow " +
-		"virtual time, and the run differs if they do. Use Cluster.Now and Process.Sleep, or simtest.Live, where package time is virtual"
 	realProcessText = "Code with such state needs real processes: use try.Test, or c.Program in place of c.Service"
 	limitPanicText  = "a limit of Live caused this panic: its sockets don't have the types of package net, and goroutines from before the run " +
 		"can't use the run's channels or timers. Run the program with simrun try or try.Test instead"
@@ -25,9 +23,7 @@ const (
 // nameUnsimulated replaces a failure by its cause, if that is outside the simulation. t may be nil if the runs are processes.
 func (r *runner) nameUnsimulated(t testing.TB, a attempt, o *outcome) {
 	switch {
-	case o.key() == unsimulated || r.cfg.isWanted(o):
-	case !r.live:
-		r.checkClock(t, a, o)
+	case !r.live || o.key() == unsimulated || r.cfg.isWanted(o):
 	case o.key() == clientLock || o.key() == "":
 	case strings.HasPrefix(o.key(), "panic ") && limitPanic.MatchString(o.fails[0].text):
 		o.fails = noVerdict(limitPanicText + "\n  " + o.fails[0].text)

@@ -64,9 +64,12 @@ func (c *Cluster) noteWindows(b sequence.Comparison) {
 	}}
 	e.Ends = xslices.Map(c.live.ends, func(end processEnd) promise.ProcessEnd { return end.ProcessEnd })
 	e.Survived = func(s promise.Survivor) { c.noteSurvivor(b.Name, s) }
+	redelivered := false
+	e.Redelivered = func() { redelivered = true }
 	found := b.CrashWindows(e)
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.seen.Redelivered = c.seen.Redelivered || redelivered
 	c.seen.Windows.Join(found)
 	at, _ := c.sudden.Sudden()
 	c.seen.Windows.KilledAt = clock.Duration(at)

@@ -23,15 +23,18 @@ type Survivor struct {
 	MayBeStored bool
 }
 
-// findSurvivors calls Exposure.Survived.
+// findSurvivors calls Exposure.Survived and Exposure.Redelivered.
 func (f *windowFinder) findSurvivors(holds []*hold, sent Records) {
-	if len(f.Ends) == 0 || f.Kind == AtMostOnce {
+	if len(f.Ends) == 0 {
 		return
 	}
 	for _, h := range holds {
 		end := f.endOf(h)
 		for _, id := range h.ids {
-			if end == nil || h.freed == nil && !h.asked || len(f.effects[id]) == 0 { // without a release the record can still come again
+			if x := f.effects[id]; len(x) == 1 && slices.ContainsFunc(f.Ends, func(e ProcessEnd) bool { return x[0].left <= e.At && e.At <= h.got }) {
+				f.Redelivered()
+			}
+			if f.Kind == AtMostOnce || end == nil || h.freed == nil && !h.asked || len(f.effects[id]) == 0 { // without a release the record can still come again
 				continue
 			}
 			x := f.effects[id][0]

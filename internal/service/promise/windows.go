@@ -24,6 +24,8 @@ type Exposure struct {
 	// Ends are in the order of time. Survived gets the records that have outlived one of them.
 	Ends     []ProcessEnd
 	Survived func(Survivor)
+	// Redelivered says that a record came again after one of the Ends, and was recognized: its only effect is from before that end.
+	Redelivered func()
 }
 
 // windowFinder compares the holds of records with their writes.

@@ -132,11 +132,9 @@ func (p *progress) approach(t *rapid.T, c *property.Case, draws []byte) (skipped
 		return want.Earlier[len(p.Earlier)]
 	default:
 		c.Wanted = true
-		c.Begin = func(live bool) {
-			if live {
-				install(t, test, start{Words: s.ahead()}).Persist = true
-				*property.Field[*log.Logger](t, "rawLog") = log.New(os.Stdout, "", 0)
-			}
+		c.Begin = func() {
+			install(t, test, start{Words: s.ahead()}).Persist = true
+			*property.Field[*log.Logger](t, "rawLog") = log.New(os.Stdout, "", 0)
 		}
 		c.End = func(panicked any) property.Ending { return ending(t, panicked) }
 	}

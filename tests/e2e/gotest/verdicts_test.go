@@ -51,10 +51,10 @@ func processes(t *testing.T, m usertest.Folder) {
 		{"", "StateOfTheTest", pass.Saying(`^PASS`)},
 		{"", "Signals", pass},
 		{"", "SharedMutex", fail.Saying(`NO VERDICT[^\n]* mutex .*process_test.go:\d+`)},
-		{"MODE=batcher", "Clock", fail.Saying(`\d: [^\n]*time\.Now[^\n]*\nFAIL`)},
-		{"MODE=batcher", "ClockInRapid", fail.Saying(`tests: [^\n]*time\.Now`)},
-		{"MODE=timeout", "Clock", fail.Saying(`time\.Now`)},
+		{"MODE=batcher", "Clock", pass.Saying(`^PASS`)},
 		{"MODE=loses", "Clock", usertest.Lost},
+		{"MODE=errs", "TInRapid", fail.Saying(`rapid.*process_test.go:\d+: not again \(at .*-rapid.seed=`)},
+		{"MODE=skips", "TInRapid", pass},
 	} {
 		t.Run(x.test, func(t *testing.T) {
 			m.Expect(t, fmt.Sprintf("%s FIXTURES=%s SIM_SEED=fixed ./user.test -rapid.shrinktime=0 -test.run '^Test%s$'", x.env, fixtures, x.test), x.want)

@@ -51,22 +51,18 @@ func (s *Snapshot) reached() []object {
 // Restore gives the variables their old content, except those that lead to a fake. It returns the names of those that had changed.
 // It can break a process that is running, so such a run only serves for a comparison.
 func (s *Snapshot) Restore() (changed []string) {
-	return s.restore(func(object) bool { return true })
+	return s.RestoreSome(func(string, bool) bool { return true })
 }
 
-// RestoreContainers is Restore for some variables. It leaves out the objects of libraries, which may belong to a database.
-func (s *Snapshot) RestoreContainers(of func(variable string) bool) {
-	s.restore(func(o object) bool { return of(o.variable) && (o.site == nil || o.site.isDirect()) })
-}
-
-func (s *Snapshot) restore(wanted func(object) bool) (changed []string) {
+// RestoreSome is Restore for the wanted parts of variables. An object that a library has made may belong to a database.
+func (s *Snapshot) RestoreSome(wanted func(variable string, ofLibrary bool) bool) (changed []string) {
 	defer s.heap.begin()()
 	hasFake := map[string]bool{}
 	for _, o := range s.reached() {
 		hasFake[o.variable] = hasFake[o.variable] || s.heap.isFake(o)
 	}
 	for i, o := range s.objects {
-		if wanted(o) && !hasFake[o.variable] && !bytes.Equal(o.bytes, s.contents[i]) {
+		if wanted(o.variable, o.site != nil && !o.site.isDirect()) && !hasFake[o.variable] && !bytes.Equal(o.bytes, s.contents[i]) {
 			overwrite(o.bytes, s.contents[i])
 			changed = append(changed, o.variable)
 		}

@@ -33,7 +33,7 @@ type Case struct {
 	// In that process, Wanted marks this call, and Precedes the earlier calls of its case.
 	Wanted, Precedes bool
 	// Begin and End enclose the run there. End gets the panic of the function, or nil.
-	Begin func(live bool)
+	Begin func()
 	End   func(panicked any) Ending
 	// Mark, unless it is nil, returns a function that lets the following draws come again.
 	Mark func() (rewind func())

@@ -152,10 +152,19 @@ func TestRealDatabase(t *testing.T) {
 	})
 }
 
-// TestClock has a batcher, a timeout, and a loss beside a harmless use of the clock.
-func TestClock(t *testing.T) { simtest.Run(t, idle, withClock) }
+func TestTInRapid(t *testing.T) {
+	rapid.Check(t, func(r *rapid.T) {
+		gen.Run(r, idle, func(*simtest.Cluster) {
+			if mode == "skips" {
+				t.SkipNow()
+			}
+			t.Error("not again")
+		})
+	})
+}
 
-func TestClockInRapid(t *testing.T) { rapid.Check(t, func(t *rapid.T) { gen.Run(t, idle, withClock) }) }
+// TestClock has a batcher, or a loss beside a harmless use of the clock.
+func TestClock(t *testing.T) { simtest.Run(t, idle, withClock) }
 
 func withClock(c *simtest.Cluster) {
 	rows := c.Effects("rows")
@@ -164,7 +173,7 @@ func withClock(c *simtest.Cluster) {
 		var batch []simtest.Record
 		for {
 			batch = append(batch, in.Poll(time.Second)...)
-			if isDue := time.Since(begun) > 20*time.Second; mode == "batcher" && isDue || mode == "timeout" && time.Since(begun) < 2*time.Second {
+			if isDue := time.Since(begun) > 20*time.Second; mode == "batcher" && isDue {
 				for _, r := range batch {
 					rows.Add(r.Value)
 				}

@@ -102,6 +102,32 @@ func TestState(t *testing.T) {
 	})
 }
 
+// billed is a result of the test, which no restart may reset.
+var billed int
+
+func TestStateOfBills(t *testing.T) {
+	simtest.Live(t, simtest.Config{Topics: topics, Brokers: 1, Seeds: 1, ShrinkRuns: 1, Strict: true}, func(c *simtest.LiveCluster) {
+		shop, charges, table, last := c.Producer("shop"), c.Effects("charges"), map[string]bool{}, 0
+		isNew := func(id string) bool { defer func() { table[id] = true }(); return !table[id] }
+		c.Service("app", 1, func(ctx context.Context, _ *simtest.Machine) error {
+			return stateful.Bill(ctx, c.Addrs(), mode, isNew, func(id string, n int) {
+				if mode == "fatal" && id == "3" {
+					t.Fatalf("cannot charge %s", id)
+				}
+				billed, last = billed+1, n
+				charges.Add(id)
+			})
+		})
+		shop.SendEvery(time.Second, 10, "orders", func(i int) (key, value string) { return "", fmt.Sprint(i) })
+		time.Sleep(5500 * time.Millisecond)
+		c.Fault("kill app-1 for 1s")
+		c.Await(shop.Settled())
+		c.Calm()
+		charges.Once(c.Acked("orders"))
+		c.Check(billed == 10 && (mode != "total" || last == 10), "%d bills, the last with the number %d", billed, last)
+	})
+}
+
 func TestStateInStops(t *testing.T) {
 	cfg := idle
 	cfg.ShrinkRuns = 1

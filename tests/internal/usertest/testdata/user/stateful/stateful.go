@@ -76,6 +76,8 @@ var (
 	ring    Ring
 	group   sync.WaitGroup
 	signals sync.Once
+	seen    = map[string]bool{}
+	total   int
 )
 
 // Run commits each record when it is in a queue.
@@ -130,6 +132,23 @@ func Run(ctx context.Context, brokers []string, form string, q Queue, charge fun
 		_ = cl.CommitRecords(ctx, batch...)
 	}
 	return nil
+}
+
+// Bill commits nothing, so a restart gets every record again. It charges each with the number of bills so far.
+func Bill(ctx context.Context, brokers []string, form string, isNew func(id string) bool, charge func(id string, n int)) error {
+	cl, err := kgo.NewClient(kgo.SeedBrokers(brokers...), kgo.ConsumeTopics("orders"))
+	for err == nil && ctx.Err() == nil {
+		cl.PollFetches(ctx).EachRecord(func(r *kgo.Record) {
+			id := string(r.Value)
+			history = append(history, id)
+			if form == "seen" && !seen[id] || form != "seen" && isNew(id) {
+				seen[id] = true
+				total++
+				charge(id, total)
+			}
+		})
+	}
+	return err
 }
 
 // Idle only waits for its stop.

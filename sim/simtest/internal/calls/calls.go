@@ -1,0 +1,95 @@
+// Package calls finds the direct calls in the machine code of the running program, and redirects them. Go has no other way to
+// replace the clock or os.Exit without a second build.
+//
+// Not here: what the replacements do (sim/simtest).
+package calls
+
+import (
+	"encoding/binary"
+	"iter"
+	"os"
+	"reflect"
+	"runtime"
+	"strings"
+	"sync/atomic"
+	"unsafe"
+)
+
+// Call is a call instruction.
+type Call struct {
+	At     uintptr
+	Callee *runtime.Func
+}
+
+// From returns the calls of a function, and those of the callees that follow accepts. It knows amd64 and arm64.
+func From(function any, follow func(*runtime.Func) bool) iter.Seq[Call] {
+	return func(yield func(Call) bool) {
+		start := reflect.ValueOf(function).UnsafePointer()
+		todo, seen := []uintptr{uintptr(start)}, map[uintptr]bool{}
+		for i := 0; i < len(todo); i++ {
+			for pc := todo[i]; runtime.FuncForPC(pc).Entry() == todo[i]; pc++ {
+				target := targetOf(unsafe.Add(start, pc-uintptr(start)))
+				callee := runtime.FuncForPC(target)
+				if callee == nil || callee.Entry() != target { // these bytes belong to other instructions
+					continue
+				}
+				if !yield(Call{pc, callee}) {
+					return
+				}
+				if !seen[target] && follow(callee) {
+					todo, seen[target] = append(todo, target), true
+				}
+			}
+		}
+	}
+}
+
+const callSize = 5 // on amd64: an opcode and an offset
+
+// targetOf returns the address that an instruction calls, or 0.
+func targetOf(code unsafe.Pointer) uintptr {
+	b, pc := (*[callSize]byte)(code), uintptr(code)
+	switch {
+	case runtime.GOARCH == "amd64" && b[0] == 0xe8:
+		return pc + callSize + uintptr(int32(binary.LittleEndian.Uint32(b[1:])))
+	case runtime.GOARCH == "arm64" && pc%4 == 0 && b[3]>>2 == 0b100101:
+		return pc + uintptr(int32(binary.LittleEndian.Uint32(b[:])<<6)>>4)
+	}
+	return 0
+}
+
+// Redirect makes some functions of a package call hook in place of callee, a function of that package with the same signature.
+// hook must not be a closure, and finds the callee in original. Redirect reports whether it has changed all callers, which needs
+// linux/amd64.
+func Redirect[F any](callee string, hook F, original *atomic.Pointer[F], callers ...any) bool {
+	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
+		return false
+	}
+	memory, err := os.OpenFile("/proc/self/mem", os.O_WRONLY, 0) // as for a debugger, it ignores that code is read-only
+	if err != nil {
+		return false
+	}
+	defer memory.Close()
+	pkg, _, _ := strings.Cut(callee, ".")
+	var sites []uintptr
+	for _, caller := range callers {
+		before := len(sites)
+		for c := range From(caller, func(f *runtime.Func) bool { return strings.HasPrefix(f.Name(), pkg+".") }) {
+			if c.Callee.Name() == callee {
+				code := new(c.Callee.Entry()) // a func value points to the address of its code
+				original.Store((*F)(unsafe.Pointer(&code)))
+				sites = append(sites, c.At)
+			}
+		}
+		if len(sites) == before {
+			return false
+		}
+	}
+	for _, at := range sites {
+		offset := reflect.ValueOf(hook).Pointer() - (at + callSize)
+		if _, err := memory.WriteAt(binary.LittleEndian.AppendUint32(nil, uint32(offset)), int64(at+1)); err != nil {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,140 @@
+package simtest
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path"
+	"runtime"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"trial/internal/traceback"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+	"trial/sim/simtest/internal/calls"
+	"trial/sim/simtest/internal/memory"
+	"trial/sim/simtest/internal/self"
+)
+
+// scope is the test function or a service's process in Run, with all goroutines that it starts. Through it, a call of time.Now,
+// os.Exit or t.Errorf finds its run, also among parallel ones.
+type scope struct {
+	c       *Cluster
+	machine string  // "" for the test function
+	main    uintptr // self.ID of the only goroutine that may use the cluster
+	number  int     // of that goroutine in a stack dump
+}
+
+var scopes sync.Map // from self.Family to *scope
+
+// enterScope makes the calling goroutine the main one of a new scope. It stores the scope in current, for a watchdog.
+func (c *Cluster) enterScope(machine string, current *atomic.Pointer[scope]) (leave func()) {
+	s := &scope{c, machine, self.ID(), traceback.Current().ID}
+	family := self.NewFamily("test", c.runner.name, "seed", plan.SeedString(c.seed), "in", s.name())
+	catchExits()
+	current.Store(s)
+	scopes.Store(family, s)
+	return func() { scopes.Delete(family) }
+}
+
+// currentScope returns nil outside the runs of Run.
+func currentScope() *scope {
+	if family := self.CurrentFamily(); family != nil {
+		if s, ok := scopes.Load(family); ok {
+			return s.(*scope)
+		}
+	}
+	return nil
+}
+
+func (s *scope) isMain() bool { return s != nil && s.main == self.ID() }
+
+func (s *scope) name() string {
+	if s.machine == "" {
+		return "the test function"
+	}
+	return s.machine
+}
+
+// checkGoroutine ends a goroutine that a service of Run has started, before it races with the simulation.
+func (c *Cluster) checkGoroutine() {
+	if c.live != nil || c.scope.Load().isMain() {
+		return
+	}
+	if s := currentScope(); s != nil && s.machine != "" && !s.isMain() {
+		c.failed(failure{unsimulated, unknown, fmt.Sprintf("%s: %s called simtest from a goroutine that it started, as errgroup does. "+
+			"In Run, a service has a single goroutine; test concurrent code with simtest.Live", c.where(), s.machine)})
+		c.stop()
+	}
+}
+
+var realBeforeExit atomic.Pointer[func(code int)]
+
+// catchExits lets os.Exit, and so the Fatal of any logger, fail its run instead of ending all tests of the package.
+var catchExits = sync.OnceFunc(func() { calls.Redirect("os.runtime_beforeExit", beforeExit, &realBeforeExit, os.Exit) })
+
+func beforeExit(code int) {
+	if s := currentScope(); s != nil {
+		at, callee := s.c.runner.callOfUser()
+		s.c.fatal(at, "%s called %s, which exits with status %d; return an error instead", s.name(), callee, code)
+	}
+	(*realBeforeExit.Load())(code)
+}
+
+// callOfUser returns the innermost call in the current stack that the user's code, or else a library, has made into other code.
+func (r *runner) callOfUser() (at, callee string) {
+	frames := xslices.Filter(callers(), func(f frame) bool { return !r.isTest(f) })
+	i := slices.IndexFunc(frames, r.owns)
+	if i < 1 {
+		i = slices.IndexFunc(frames, func(f frame) bool { return r.originOf(f.fn, f.file) == memory.Library })
+	}
+	i = max(i, 1)
+	return frames[i].at(), path.Base(frames[i-1].fn)
+}
+
+// callers returns the innermost frames of the current stack.
+func callers() (all []frame) {
+	pcs := make([]uintptr, 64)
+	for frames, more := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs)]), true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		all = append(all, frame{f.Function, f.File, fmt.Sprint(f.Line)})
+	}
+	return all
+}
+
+// frozen returns the failure of a scope that has kept virtual time from passing, and its goroutine.
+func (s *scope) frozen() (failure, goroutine) {
+	g := *cmp.Or(xslices.Find(allStacks(), func(g *goroutine) bool { return g.ID == s.number }), &goroutine{})
+	f := failure{frozenKey, unknown, fmt.Sprintf("virtual time has stopped: %s did not call a blocking simtest method for %v of real time (%s). "+
+		"In Run, code must not wait for a channel, a lock or time.Sleep; use Process.Sleep or Await, or simtest.Live. If it is only slow, raise Config.Patience",
+		s.name(), s.c.cfg.Patience, g.Status())}
+	s.c.runner.place(&f, g)
+	return f, g
+}
+
+// awaitRun waits until done is closed, unless the test function blocks on a channel or a lock. It may compute or do I/O for any time.
+func (c *Cluster) awaitRun(done <-chan struct{}) (blocked *outcome) {
+	progress := func() int64 {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		return int64(len(c.script.calls))
+	}
+	for range stalls(done, c.cfg.Patience, progress) {
+		s := c.scope.Load()
+		if s == nil {
+			continue
+		}
+		f, g := s.frozen()
+		waiter := xslices.Find(g.frames, func(f *frame) bool { return c.runner.originOf(f.fn, f.file) != memory.Standard })
+		if (g.waitsForChannel() || g.waitsForLock()) && waiter != nil && c.runner.originOf(waiter.fn, waiter.file) != memory.Simulator {
+			c.failed(f)
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			return &outcome{fails: slices.Clone(c.fails), script: c.script, lines: c.lines}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,213 @@
+package simtest
+
+import (
+	"context"
+	"log"
+	"os"
+	"os/exec"
+	"regexp"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+)
+
+// inService returns the outcome of a run whose service calls main once.
+func inService(t *testing.T, main func(c *Cluster, p *Process)) (*runner, outcome) {
+	t.Helper()
+	r, _, o := try(t, Config{Topics: orders, Brokers: 1, Idle: true}, withError(func(c *Cluster) {
+		c.Service("app", 1, func(p *Process) error { main(c, p); return nil })
+		c.RunFor(30 * time.Second)
+	}))
+	return r, o
+}
+
+func needRedirects(t *testing.T) {
+	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
+		t.Skip("calls are redirected only on linux/amd64")
+	}
+}
+
+var testsBegan = time.Now()
+
+func TestPackageTimeFollowsVirtualTime(t *testing.T) {
+	needRedirects(t)
+	isReady := func(c <-chan time.Time) bool {
+		select {
+		case <-c:
+			return true
+		default:
+			return false
+		}
+	}
+	isComplete := false
+	_, o := inService(t, func(c *Cluster, p *Process) {
+		begun, uptime, from := time.Now(), time.Since(testsBegan), c.Now()
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		defer cancel()
+		ticker, later, stopped := time.NewTicker(2*time.Second), time.NewTimer(time.Second), time.NewTimer(time.Second)
+		later.Reset(5 * time.Second)
+		stopped.Stop()
+		p.Sleep(3 * time.Second)
+		c.Check(time.Since(begun) == c.Now()-from && time.Since(testsBegan)-uptime == c.Now()-from, "%v have passed", time.Since(begun))
+		c.Check(time.Now().Unix()-begun.Unix() == 3 && begun.Year() == 2026, "the wall clock is at %v", time.Now())
+		c.Check(isReady(ticker.C) && !isReady(ticker.C) && !isReady(later.C) && ctx.Err() == nil, "wrong timers after 3s")
+		p.Sleep(2 * time.Second)
+		c.Check(isReady(ticker.C) && isReady(later.C) && !isReady(stopped.C) && ctx.Err() == context.DeadlineExceeded, "wrong timers after 5s")
+		<-time.After(time.Millisecond)
+		isComplete = true
+	})
+	if o.key() != "" || len(o.Gaps) > 0 || !isComplete {
+		t.Errorf("failures %v, gaps %v", o.fails, o.Gaps)
+	}
+	if allocs := testing.AllocsPerRun(10, func() { time.Now() }); allocs > 0 {
+		t.Errorf("time.Now allocates %v times", allocs)
+	}
+}
+
+func TestTheRealClockIsACoverageGap(t *testing.T) {
+	needRedirects(t)
+	aside := func(f func()) {
+		var wg sync.WaitGroup
+		wg.Go(f)
+		wg.Wait()
+	}
+	for want, main := range map[string]func(){
+		`^scope_test.go:\d+ calls time.AfterFunc `: func() { time.AfterFunc(time.Hour, func() {}).Stop() },
+		`^scope_test.go:\d+ calls time.Since `:     func() { aside(func() { _ = time.Since(testsBegan) }) },
+		`^$`:                                       func() { aside(func() { log.New(new(strings.Builder), "", log.Ltime).Print() }) },
+	} {
+		_, o := inService(t, func(*Cluster, *Process) { main() })
+		got := ""
+		for _, gap := range o.Gaps {
+			got += gap.Text
+		}
+		if o.key() != "" || !regexp.MustCompile(want).MatchString(got) {
+			t.Errorf("failures %v, gaps %q, want %s", o.fails, got, want)
+		}
+	}
+}
+
+//go:noinline
+func uptime() time.Duration { return time.Since(testsBegan) }
+
+func TestDirectCallsOfTheClockAreFoundWithoutARun(t *testing.T) {
+	if runtime.GOARCH != "amd64" && runtime.GOARCH != "arm64" {
+		t.Skip("unknown instructions")
+	}
+	r, _ := inService(t, func(*Cluster, *Process) {})
+	if gap := r.findRealClock(func() { log.Print(uptime()) }); gap == nil || !strings.Contains(gap.Text, " calls time.Since ") {
+		t.Errorf("the gap is %v", gap)
+	}
+	if gap := r.findRealClock(func(p *Process) { log.Print(); p.Sleep(1) }); gap != nil {
+		t.Errorf("the gap is %v", gap)
+	}
+}
+
+func TestLockedThreadsRun(t *testing.T) {
+	slept := 0
+	_, _, o := try(t, Config{Topics: orders, Brokers: 1, Idle: true}, withError(func(c *Cluster) {
+		runtime.LockOSThread()
+		defer runtime.UnlockOSThread()
+		c.Service("app", 2, func(p *Process) error {
+			runtime.LockOSThread()
+			defer runtime.UnlockOSThread()
+			p.Sleep(time.Second)
+			slept++
+			return nil
+		})
+		c.RunFor(5 * time.Second)
+	}))
+	if o.key() != "" || slept != 2 {
+		t.Errorf("%d instances slept: %v", slept, o.fails)
+	}
+}
+
+func TestAnExitFailsOnlyItsRun(t *testing.T) {
+	needRedirects(t)
+	_, o := inService(t, func(*Cluster, *Process) { log.New(new(strings.Builder), "", 0).Fatal("no database") })
+	if o.key() == "" || !regexp.MustCompile(`^scope_test.go:\d+: app-1 called log.*Fatal`).MatchString(o.fails[0].text) {
+		t.Error(o.fails)
+	}
+}
+
+func TestAServiceHasOneGoroutine(t *testing.T) {
+	_, o := inService(t, func(c *Cluster, _ *Process) {
+		var wg sync.WaitGroup
+		for range 4 {
+			wg.Go(func() { c.Effects("rows").Add("1") })
+		}
+		wg.Wait()
+	})
+	if o.key() != unsimulated || !regexp.MustCompile(`^scope_test.go:\d+: app-1 `).MatchString(o.fails[0].text) {
+		t.Error(o.fails)
+	}
+}
+
+func TestAFunctionThatBlocksFails(t *testing.T) {
+	cfg := Config{Topics: orders, Brokers: 1, Idle: true, Patience: 10 * time.Millisecond}
+	_, _, o := try(t, cfg, withError(func(*Cluster) { <-make(chan int) }))
+	if !o.endsTest() || !strings.HasPrefix(o.key(), frozenKey+" scope_test.go:") {
+		t.Error(o.fails)
+	}
+	if _, _, o := try(t, cfg, withError(func(*Cluster) { time.Sleep(50 * time.Millisecond) })); o.key() != "" {
+		t.Error(o.fails)
+	}
+}
+
+func TestAnErrorOfTheTestingTCanBeWanted(t *testing.T) {
+	cfg := Config{Topics: orders, Brokers: 1, Idle: true, Seeds: 4, Parallel: true, WantFailure: "two"}
+	Run(t, cfg, func(c *Cluster) {
+		c.Service("app", 1, func(*Process) error { t.Errorf("two\nlines"); return nil })
+		c.RunFor(time.Second)
+	})
+}
+
+// These tests fail or skip, so TestTheTestingTReportsItsSeed runs them in another process.
+func TestReportsToT(t *testing.T) {
+	mode := os.Getenv("REPORT")
+	if mode == "" {
+		t.Skip("REPORT is not set")
+	}
+	seeds := Seeds(t, 4)
+	Run(t, Config{Topics: orders, Brokers: 1, Idle: true, Seeds: 4, Parallel: mode != "Fail"}, func(c *Cluster) {
+		switch {
+		case mode == "SkipAll":
+			t.Skip("not today")
+		case c.Seed() != seeds[2]:
+			t.Log("a plain line")
+		case mode == "Error":
+			t.Error("first\nsecond")
+		case mode == "Fail":
+			t.Fail()
+		case mode == "Skip":
+			t.Skip("not today")
+		}
+	})
+}
+
+func FuzzReportsToT(f *testing.F) {
+	if os.Getenv("REPORT") == "" {
+		f.Skip("REPORT is not set")
+	}
+	Fuzz(f, Config{Topics: orders, Brokers: 1, Idle: true, Seeds: 1}, func(*Cluster) { f.Error("first") })
+}
+
+func TestTheTestingTReportsItsSeed(t *testing.T) {
+	const twoPass = `(\s+--- PASS: TestReportsToT/0x\w+ \S+){2}\s+`
+	for _, x := range []struct{ test, mode, want string }{
+		{"Test", "Error", `scope_test.go:\d+: a plain line\n.*scope_test.go:\d+: first [^\n]*\n\s+second\n.*replay: SIM_SEED=.*` + twoPass + `--- FAIL`},
+		{"Test", "Fail", `replay: SIM_SEED=.*` + twoPass + `--- FAIL`},
+		{"Test", "Skip", `not today.*--- PASS: TestReportsToT \S+` + twoPass + `--- SKIP[^\n]*\s+--- PASS`},
+		{"Test", "SkipAll", `--- SKIP: TestReportsToT `},
+		{"Fuzz", "Error", `scope_test.go:\d+: first .*replay: `},
+	} {
+		cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^"+x.test+"ReportsToT$")
+		cmd.Env = append(os.Environ(), "REPORT="+x.mode, "SIM_SEED=fixed", "SIM_RUNS=")
+		out, _ := cmd.CombinedOutput() // the output has the verdict
+		if !regexp.MustCompile(`(?s)`+x.want).Match(out) || strings.Count(string(out), ": first") > 2 { // before and after shrinking
+			t.Errorf("%s %s: want %s in\n%s", x.test, x.mode, x.want, out)
+		}
+	}
+}
