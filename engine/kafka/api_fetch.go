@@ -18,7 +18,6 @@ import (
 	"trial/engine/kafka/plog"
 	"trial/internal/record"
 	"trial/internal/timers"
-	"trial/internal/wire"
 )
 
 // delayedFetch is the fetch request of a connection, from the first read of the logs to the
@@ -349,7 +348,7 @@ func (f *delayedFetch) readLogs(again bool) bool {
 		}
 		if s.sameArgs && s.args.Rack == "" && s.part.Unchanged(&s.res) {
 			if !again && f.follower >= 0 {
-				s.part.FetchUnchanged(&s.args, len(f.idle.all) >= wire.HugeSession)
+				s.part.FetchUnchanged(&s.args, f.idle.isHuge())
 			}
 			done = done || f.bugSynR6(s)
 			s.args.ToEnd = s.args.ToEnd || !again && s.res.AtEnd

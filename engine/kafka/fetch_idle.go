@@ -65,18 +65,34 @@ func (f *delayedFetch) reviewed() {
 	}
 	q, now := &f.idle, f.b.h.Now()
 	q.session, q.epoch, q.metadata, q.reviewAt, q.lastAt = f.session, f.epoch, f.b.accessHash(), now.Add(clock.Ms(wire.ReviewMs)), now
-	q.all = append(q.all[:0], f.slots...)
+	if q.all = append(q.all[:0], f.slots...); q.isHuge() {
+		q.reviewAt = clock.Never
+	}
 }
+
+// isHuge reports whether periodic reviews would cost too much. The partitions then also report what only a review would find.
+func (q *idleSlots) isHuge() bool { return len(q.all) >= wire.HugeSession }
 
 // makeIdle makes a slot idle if the last response has reported its state, and a fetch would change nothing.
 func (f *delayedFetch) makeIdle(s *fetchSlot) bool {
+	q := &f.idle
 	if s.part == nil || s.hosted.phase != online || !s.sameArgs || s.args.Rack != "" || !s.part.Unchanged(&s.res) ||
-		s.cached.HasChanged(s.sessionValues()) || f.follower >= 0 && !s.part.InSyncAtEnd(f.follower) {
+		s.cached.HasChanged(s.sessionValues()) {
+		return false
+	}
+	switch {
+	case f.follower < 0:
+	case q.isHuge() && s.part.StaysAtEnd(f.follower):
+		s.part.SkipFetches(f.follower, &q.lastAt)
+	case !s.part.InSyncAtEnd(f.follower):
 		return false
 	}
 	s.idle = true
-	f.idle.idle++
-	s.changed = replica.Watcher{Wake: f.idle.wake, Notice: f.idle.notice, Tag: s}
+	q.idle++
+	s.changed = replica.Watcher{Wake: q.wake, Notice: q.notice, Tag: s}
+	if q.isHuge() {
+		s.changed.On = replica.StartChange
+	}
 	s.part.Watch(&s.changed)
 	return true
 }
@@ -96,7 +112,7 @@ func (f *delayedFetch) endIdle(s *fetchSlot) {
 	f.idle.idle--
 	s.part.Unwatch(&s.changed)
 	if s.args.Follower >= 0 {
-		s.part.FetchedAtEnd(&s.args, s.res.LeaderEpoch, f.idle.lastAt)
+		s.part.FetchedAtEnd(&s.args, s.res.LeaderEpoch, &f.idle.lastAt)
 	}
 }
 

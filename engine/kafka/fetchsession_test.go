@@ -8,6 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
+	"trial/engine"
+	"trial/internal/wire"
 )
 
 // sessionReq returns a request of a session, without partitions.
@@ -193,4 +195,67 @@ func TestALargeFetchSessionReportsChangesOfIdlePartitions(t *testing.T) {
 	back := next(0)
 	back.Topics = fetchReq("t", id, 31, 0, 0, 1).Topics
 	expect(conn.call(back, 13), 31)
+}
+
+// hugeSessions returns three idle brokers whose followers have huge sessions.
+func hugeSessions(t *testing.T) (*cluster, [16]byte) {
+	c := newCluster(t, 3, 1, func(cfg *Config) { cfg.Settings["replica.lag.time.max.ms"] = "4000" })
+	c.up()
+	id := c.createTopic("t", 3*wire.HugeSession, 3)
+	c.Run(5 * clock.Second)
+	return c, id
+}
+
+func TestAnIdleHugeSessionReadsNoPartition(t *testing.T) {
+	c, _ := hugeSessions(t)
+	reads := func() (n int64) {
+		for _, p := range c.broker(1).parts.list {
+			n += p.traffic.Fetches
+		}
+		return n
+	}
+	before := reads()
+	if c.Run(10 * clock.Second); reads() != before {
+		t.Errorf("%d reads", reads()-before)
+	}
+}
+
+// The fetches that a session has skipped still count, so a follower has all of replica.lag.time.max.ms after the next append.
+func TestAFollowerInAHugeSessionLeavesTheISRInTime(t *testing.T) {
+	c, id := hugeSessions(t)
+	c.Run(10 * clock.Second)
+	leader := c.leader()
+	controller, _ := c.broker(leader).node.Leader()
+	lost := int32(1)
+	for lost == leader || lost == controller {
+		lost++
+	}
+	c.isolate(engine.NodeID(lost))
+	c.conn(int(leader)).call(produceReq("t", id, 0, 1, batch("x")), 9)
+	inSync := func() int { return len(c.broker(leader).image.Partition("t", 0).ISR) }
+	if c.Run(3 * clock.Second); inSync() != 3 {
+		t.Error("the follower was removed too early")
+	}
+	c.Until("shrunk", 4*clock.Second, func() bool { return inSync() == 2 })
+	c.HealAll()
+	c.Until("expanded", clock.Minute, func() bool { return inSync() == 3 })
+}
+
+func TestAHugeSessionReportsRetention(t *testing.T) {
+	c := single(t, "log.retention.check.interval.ms", "1000", "log.initial.task.delay.ms", "0")
+	id := c.createTopic("t", wire.HugeSession, 1, "retention.ms", "5000")
+	conn, all := c.conn(1), make([]int32, wire.HugeSession)
+	for p := range all {
+		all[p] = int32(p)
+		conn.call(produceReq("t", id, all[p], 1, batch("x")), 9)
+	}
+	s, moved := openSession(t, conn, 13, id, 1, all...), 0
+	for epoch := range int32(100) {
+		for _, p := range partitionsIn(conn.call(sessionReq(s, epoch+1, 500), 13).(*kmsg.FetchResponse)) {
+			moved += int(p.LogStartOffset)
+		}
+	}
+	if moved != len(all) {
+		t.Errorf("%d of %d partitions have reported their new log start offset", moved, len(all))
+	}
 }

@@ -16,7 +16,7 @@ const (
 	// records, such as a new log start offset.
 	ReviewMs = 500
 	// HugeSession is the number of partitions from which the reviews of an idle cluster would dominate its cost. Followers then
-	// leave out the reviews that can find nothing, and leaders don't report repeated fetches to the checkers one by one.
+	// leave out the reviews that can find nothing. Leaders make none, and don't report repeated fetches to the checkers one by one.
 	HugeSession = 24
 )
 

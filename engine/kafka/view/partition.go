@@ -153,7 +153,7 @@ type FollowerFetched struct {
 	MinISR      int32 // the effective value on the leader
 }
 
-// FollowerIdled: a follower in the ISR has repeated its fetch at the log end until this time. In a large fetch session
+// FollowerIdled: a follower has repeated its fetch at the log end until this time. In a large fetch session
 // these fetches have no facts of their own.
 type FollowerIdled struct {
 	TP

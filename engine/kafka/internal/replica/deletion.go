@@ -120,6 +120,9 @@ func (p *Partition) StartMoved() {
 	if p.start = to; from != to && p.h.Observed() {
 		p.h.Emit(view.LogStartMoved{TP: p.tp, LeaderEpoch: p.leaderEpoch, From: from, To: to})
 	}
+	if from != to {
+		p.wake(StartChange)
+	}
 	p.emitStable()
 }
 

@@ -66,7 +66,7 @@ func (p *Partition) FetchUnchanged(a *FetchArgs, quiet bool) {
 	if f == nil {
 		return
 	}
-	if quiet && f.leo == a.Offset && f.logStart == a.FollowerLogStart && f.brokerEpoch == a.FollowerEpoch && p.InSyncAtEnd(f.id) {
+	if quiet && f.leo == a.Offset && f.logStart == a.FollowerLogStart && f.brokerEpoch == a.FollowerEpoch && p.StaysAtEnd(f.id) {
 		f.fetchedAt, f.lastCaughtUp, f.unreported = p.h.Now(), p.h.Now(), true
 	} else {
 		p.updateFetchState(f, a, p.log.End())

@@ -10,7 +10,16 @@ const (
 	HWChange            // the high watermark has changed: for consumers
 	EndChange           // the log end has changed: for followers
 	StableChange        // the last stable offset has changed: for read_committed consumers
+	StartChange         // the log start offset has risen. Such a Watcher gets all other changes too, but no other one gets this
 )
+
+// covers reports whether a Watcher that waits for c gets a change.
+func (c Change) covers(what Change) bool {
+	if c == StartChange || what == StartChange {
+		return c == StartChange
+	}
+	return what == AnyChange || c == AnyChange || c == what || what == StableChange && c == HWChange
+}
 
 // Watcher waits for a change of a partition (DelayedFetch in Kafka). The caller owns
 // it. A Watcher watches one partition at a time.
@@ -54,7 +63,7 @@ func (p *Partition) wake(what Change) {
 	p.changes++
 	for l := p.watchers.head; l != nil; {
 		w, next := l.of, l.next
-		if what == AnyChange || w.On == AnyChange || w.On == what || what == StableChange && w.On == HWChange {
+		if w.On.covers(what) {
 			w.unlink()
 			p.woken.push(w)
 			if w.Notice != nil {

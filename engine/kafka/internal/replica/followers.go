@@ -27,6 +27,8 @@ type follower struct {
 	brokerEpoch  int64 // that of its last fetch, noEpoch, or -1
 	hasCommitted bool  // it has been in the ISR or the ELR in this leader epoch
 	unreported   bool  // no fact has shown its last fetch
+	// skippedAt, if not nil, points to the time of its last request. The session of that request skips this partition.
+	skippedAt *clock.Instant
 }
 
 func newFollower(id int32) follower {
@@ -103,7 +105,15 @@ func (p *Partition) follower(id int32) *follower {
 
 // caughtUp is Kafka's ReplicaState.isCaughtUp.
 func (f *follower) caughtUp(leaderEnd int64, now clock.Instant, lag clock.Duration) bool {
-	return f.leo == leaderEnd || now.Sub(f.lastCaughtUp) <= lag
+	return f.leo == leaderEnd || now.Sub(f.caughtUpAt()) <= lag
+}
+
+// caughtUpAt is lastCaughtUp, with the fetches that are being skipped.
+func (f *follower) caughtUpAt() clock.Instant {
+	if f.skippedAt != nil {
+		return max(f.lastCaughtUp, *f.skippedAt)
+	}
+	return f.lastCaughtUp
 }
 
 // InSyncAtEnd reports whether further fetches of a follower at the same offset change nothing but the time of
@@ -113,17 +123,46 @@ func (p *Partition) InSyncAtEnd(id int32) bool {
 	return f != nil && f.leo == p.log.End() && slices.Contains(p.isr.committed, id) && p.isr.proposed == nil
 }
 
+// StaysAtEnd is InSyncAtEnd, but also holds while the ISR changes for another follower, and for a follower that can't join the ISR
+// with the current metadata.
+func (p *Partition) StaysAtEnd(id int32) bool {
+	switch f := p.follower(id); {
+	case f == nil || f.leo != p.log.End():
+		return false
+	case slices.Contains(p.isr.committed, id):
+		return p.isr.proposed == nil || slices.ContainsFunc(p.isr.proposed.req.ISR, func(m view.ISRMember) bool { return m.Broker == id })
+	default:
+		return !p.eligible(f)
+	}
+}
+
+// SkipFetches says that a session skips these fetches for any length of time, until it calls FetchedAtEnd. Meanwhile at has the
+// time of its last request.
+func (p *Partition) SkipFetches(id int32, at *clock.Instant) { p.follower(id).skippedAt = at }
+
 // FetchedAtEnd stores the time of the last of these fetches, which had the arguments a. The log may have
 // grown since.
-func (p *Partition) FetchedAtEnd(a *FetchArgs, leaderEpoch int32, at clock.Instant) {
-	if f := p.follower(a.Follower); f != nil && p.leaderEpoch == leaderEpoch && f.leo == a.Offset && f.fetchedAt < at {
-		f.fetchedAt, f.lastCaughtUp = at, max(f.lastCaughtUp, at)
+func (p *Partition) FetchedAtEnd(a *FetchArgs, leaderEpoch int32, at *clock.Instant) {
+	f := p.follower(a.Follower)
+	if f != nil && f.skippedAt == at {
+		f.endSkipping()
 	}
+	if f != nil && p.leaderEpoch == leaderEpoch && f.leo == a.Offset && f.fetchedAt < *at {
+		f.fetchedAt, f.lastCaughtUp = *at, max(f.lastCaughtUp, *at)
+	}
+}
+
+// endSkipping stores the time of the last skipped fetch.
+func (f *follower) endSkipping() {
+	if at := f.skippedAt; at != nil && f.fetchedAt < *at {
+		f.fetchedAt, f.lastCaughtUp, f.unreported = *at, *at, true
+	}
+	f.skippedAt = nil
 }
 
 // reportIdle emits the time of a follower's last quiet fetch. That time begins to matter when the follower falls behind.
 func (p *Partition) reportIdle(f *follower) {
-	if f.unreported && p.h.Observed() {
+	if f.endSkipping(); f.unreported && p.h.Observed() {
 		p.h.Emit(view.FollowerIdled{TP: p.tp, Follower: f.id, Until: int64(f.fetchedAt)})
 	}
 	f.unreported = false
@@ -136,7 +175,7 @@ func (p *Partition) reportIdle(f *follower) {
 // in sync.
 func (p *Partition) updateFetchState(f *follower, a *FetchArgs, end int64) {
 	now := p.h.Now()
-	if a.Offset >= end {
+	if f.endSkipping(); a.Offset >= end {
 		f.lastCaughtUp, f.unreported = max(f.lastCaughtUp, now), false
 	} else if f.leaderEnd >= 0 && a.Offset >= f.leaderEnd {
 		f.lastCaughtUp = max(f.lastCaughtUp, f.fetchedAt)

@@ -29,7 +29,7 @@ func (p *Partition) preferred(a *FetchArgs) int32 {
 
 // ahead compares the progress of two followers (ReplicaView.comparator).
 func (f *follower) ahead(o *follower) bool {
-	return cmp.Or(cmp.Compare(f.leo, o.leo), cmp.Compare(f.lastCaughtUp, o.lastCaughtUp), cmp.Compare(f.id, o.id)) > 0
+	return cmp.Or(cmp.Compare(f.leo, o.leo), cmp.Compare(f.caughtUpAt(), o.caughtUpAt()), cmp.Compare(f.id, o.id)) > 0
 }
 
 // mayServeAsFollower reports whether a replica that is not the leader may serve a fetch: only for a
