@@ -51,7 +51,7 @@ func (p *Panel) offsetsKept(h *history.History) map[int32]clock.Duration {
 		return nil
 	}
 	kept, last := map[int32]clock.Duration{}, int32(0)
-	for e := range h.All() {
+	for e := range h.Only(history.Assigned, history.CommitInvoked, history.TxnOffsets, history.GroupOffset) {
 		if e.Group != 0 && e.Group != last {
 			last, kept[e.Group] = e.Group, p.cfg.OffsetsKept(e.Group)
 		}

@@ -200,7 +200,7 @@ type History struct {
 	ops      int64
 	sessions int32
 	txns     int64
-	kinds    uint64 // bit set of the kinds that were added
+	kinds    kindSet // those that were added
 	repeats  repeats
 	again    Event        // the argument of Watch for a repeated record
 	first    int64        // Seq of Events[0]
@@ -235,8 +235,8 @@ func (h *History) store(e *Event) *Event {
 	}
 	if n := len(h.Events); n == cap(h.Events) {
 		room := n + growth(n) // append alone would copy the large events about four times as often
-		if h.old != nil {
-			room = min(room, h.old.keep)
+		if h.old != nil && max(room, 2*n) >= h.old.keep {
+			room = h.old.keep
 		}
 		h.Events = append(make([]Event, 0, room), h.Events...)
 	}
@@ -246,7 +246,7 @@ func (h *History) store(e *Event) *Event {
 	*added = *e
 	added.Seq = h.first + int64(n)
 	prefetch.At(h.Events[:cap(h.Events)], n+3) // events often come in groups
-	h.kinds |= 1 << e.Kind
+	h.kinds |= bitOf(e.Kind)
 	return added
 }
 
@@ -265,7 +265,7 @@ const longHistory = 1 << 18 // 48 MB
 func (h *History) Len() int64 { return h.first + int64(len(h.Events)) }
 
 // Has reports whether an event of the kind was added.
-func (h *History) Has(k Kind) bool { return h.kinds&(1<<k) != 0 }
+func (h *History) Has(k Kind) bool { return h.kinds.has(k) }
 
 // NewOp returns a fresh operation id.
 func (h *History) NewOp() int64 { h.ops++; return h.ops }

@@ -13,10 +13,24 @@ const blockEvents = 128 // events that are packed together
 type oldEvents struct {
 	packer
 	keep   int // History.Events has at most this many events
-	blocks [][]byte
+	blocks []block
 	buf    []byte
 	recent [32]*unpacked // by the number of the block, for At
 }
+
+type block struct {
+	kinds  kindSet
+	packed []byte
+}
+
+// kindSet has a bit for each Kind.
+type kindSet uint64
+
+const allKinds = ^kindSet(0)
+
+func bitOf(k Kind) kindSet { return 1 << (k % 64) }
+
+func (s kindSet) has(k Kind) bool { return s&bitOf(k) != 0 }
 
 type unpacked struct {
 	block  int64
@@ -33,16 +47,20 @@ func (h *History) packOld() {
 	n := len(h.Events) * 7 / 8 / blockEvents * blockEvents
 	for events := range slices.Chunk(h.Events[:n], blockEvents) {
 		o.buf = o.pack(o.buf[:0], events)
-		o.blocks = append(o.blocks, slices.Clone(o.buf))
+		b := block{packed: slices.Clone(o.buf)}
+		for i := range events {
+			b.kinds |= bitOf(events[i].Kind)
+		}
+		o.blocks = append(o.blocks, b)
 	}
 	h.Events = h.Events[:copy(h.Events, h.Events[n:])]
 	h.first += int64(n)
 }
 
 // read unpacks a block.
-func (o *oldEvents) read(i int64, to *unpacked) {
+func (o *oldEvents) read(i int64, to *unpacked, kinds kindSet) {
 	to.block = i
-	o.unpack(to.events[:], o.blocks[i], i*blockEvents)
+	o.unpack(to.events[:], o.blocks[i].packed, i*blockEvents, kinds)
 }
 
 // At returns the event with a Seq. The caller must not change it. It is valid until the next event is added.
@@ -60,7 +78,7 @@ func (h *History) oldAt(seq int64) *Event {
 		*u = &unpacked{block: -1}
 	}
 	if (*u).block != i {
-		h.old.read(i, *u)
+		h.old.read(i, *u, allKinds)
 	}
 	e := (*u).events[seq%blockEvents]
 	if h.edit != nil {
@@ -74,15 +92,34 @@ func (h *History) All() iter.Seq[*Event] { return h.From(0) }
 
 // From returns the events from a Seq on, in order. The caller must not change them. Each one is valid until the
 // next one is returned.
-func (h *History) From(seq int64) iter.Seq[*Event] {
+func (h *History) From(seq int64) iter.Seq[*Event] { return h.selected(seq, allKinds) }
+
+// Only is All for the events of some kinds. It doesn't unpack the blocks without one, so rare kinds are cheap to find.
+func (h *History) Only(kinds ...Kind) iter.Seq[*Event] {
+	var set kindSet
+	for _, k := range kinds {
+		set |= bitOf(k)
+	}
+	return h.selected(0, set)
+}
+
+func (h *History) selected(seq int64, kinds kindSet) iter.Seq[*Event] {
 	return func(yield func(*Event) bool) {
 		var buf *unpacked
+		needed := kinds
+		if h.edit != nil { // it may change a kind
+			needed = allKinds
+		}
 		for at := seq; at < h.Len(); {
+			if i := at / blockEvents; at < h.first && h.old.blocks[i].kinds&needed == 0 {
+				at = (i + 1) * blockEvents
+				continue
+			}
 			var events []Event
-			events, buf = h.following(at, buf)
+			events, buf = h.following(at, buf, needed)
 			for i := range events {
 				prefetch.At(events, i+12)
-				if !yield(&events[i]) {
+				if kinds.has(events[i].Kind) && !yield(&events[i]) {
 					return
 				}
 			}
@@ -91,15 +128,16 @@ func (h *History) From(seq int64) iter.Seq[*Event] {
 	}
 }
 
-// following returns at least one event from a Seq on. Old events are in buf, which it allocates if it is nil.
-func (h *History) following(seq int64, buf *unpacked) ([]Event, *unpacked) {
+// following returns at least one event from a Seq on. Old events are in buf, which it allocates if it is nil, and only
+// those with one of the kinds are complete.
+func (h *History) following(seq int64, buf *unpacked, kinds kindSet) ([]Event, *unpacked) {
 	if seq >= h.first {
 		return h.Events[seq-h.first:], buf
 	}
 	if buf == nil {
 		buf = new(unpacked)
 	}
-	h.old.read(seq/blockEvents, buf)
+	h.old.read(seq/blockEvents, buf, kinds)
 	events := buf.events[seq%blockEvents:]
 	if h.edit != nil {
 		for i := range events {

@@ -63,3 +63,25 @@ func TestPackedEventsAreUnchanged(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyUnpacksTheBlocksWithItsKinds(t *testing.T) {
+	var h History
+	Pack(&h, 0)
+	var want, got []int64
+	for i := range 5000 {
+		if h.Add(Event{Kind: Delivered}); i%1000 == 999 {
+			want = append(want, h.Add(Event{Kind: Resumed}))
+		}
+	}
+	for i, b := range h.old.blocks {
+		if !b.kinds.has(Resumed) {
+			h.old.blocks[i].packed = nil // unpacking it would panic
+		}
+	}
+	for e := range h.Only(Assigned, Resumed) {
+		got = append(got, e.Seq)
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

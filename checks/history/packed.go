@@ -72,21 +72,25 @@ func (p *packer) pack(b []byte, events []Event) []byte {
 	return b
 }
 
-// unpack fills events with a block whose first event has the given Seq.
-func (p *packer) unpack(events []Event, b []byte, seq int64) {
+// unpack fills events with a block whose first event has the given Seq. Those without one of the kinds get only Seq and Kind.
+func (p *packer) unpack(events []Event, b []byte, seq int64, kinds kindSet) {
 	var previous [kindSlots]words
 	for i := range events {
 		kind := Kind(b[0])
 		w := &previous[kind%kindSlots]
 		changed, n := binary.Uvarint(b[1:])
 		for b = b[1+n:]; changed != 0; changed &= changed - 1 {
-			d, n := binary.Uvarint(b)
+			d, n := uint64(b[0]), 1
+			if d >= 0x80 { // most differences fit in one byte
+				d, n = binary.Uvarint(b)
+			}
 			w[bits.TrailingZeros64(changed)] += d>>1 ^ -(d & 1)
 			b = b[n:]
 		}
 		e := &events[i]
-		e.Seq, e.Kind = seq+int64(i), kind
-		p.fill(e, w)
+		if e.Seq, e.Kind = seq+int64(i), kind; kinds.has(kind) {
+			p.fill(e, w)
+		}
 	}
 }
 

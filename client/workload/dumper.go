@@ -10,6 +10,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/timers"
+	"trial/internal/xslices"
 )
 
 // Both makes a dumper read everything twice: first all records, then as read_committed.
@@ -252,7 +253,7 @@ func (w *dumper) onRecord(r *client.Record) {
 		if w.committed {
 			kind = history.CommittedDump
 		}
-		w.read = append(w.read, Observed(kind, r))
+		w.read = xslices.AppendLong(w.read, Observed(kind, r))
 		w.moveTo(r.Offset + 1)
 	}
 	w.check()

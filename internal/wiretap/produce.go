@@ -149,6 +149,10 @@ func (b *Batch) Reused() bool { return b.reused }
 // invoke finds the send that a batch repeats, or adds a new one to the history.
 func (t *Tap) invoke(c *conn, b *Batch, data record.Batch) {
 	b.send = &send{client: c.client, first: history.MakeID(FirstInstance+uint32(c.client), t.counters[c.client]+1)}
+	count := min(max(int(data.NumRecords()), 0), len(data)) // the header may lie
+	if b.labels = make([]history.Label, 0, count); t.KeepBatches {
+		b.records = make([]Record, 0, count)
+	}
 	_ = data.Each(func(r record.Record) error { // a broker refuses a batch that cannot be decoded
 		value := t.ValueOf(r.Value)
 		label := history.ContentLabel(r.Key, value)

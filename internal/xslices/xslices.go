@@ -63,6 +63,15 @@ func FindOrAdd[T any](s *[]T, fresh T, is func(*T) bool) *T {
 	return &(*s)[len(*s)-1]
 }
 
+// AppendLong is append for a slice that may get very long. It doubles the capacity, whereas append adds only a quarter to a long
+// slice, and so copies each element four times.
+func AppendLong[T any](s []T, v T) []T {
+	if len(s) == cap(s) {
+		s = slices.Grow(s, len(s))
+	}
+	return append(s, v)
+}
+
 // AppendNew appends v unless s has it already.
 func AppendNew[T comparable](s []T, v T) []T {
 	if slices.Contains(s, v) {

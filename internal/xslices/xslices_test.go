@@ -38,3 +38,16 @@ func TestElementsAreIndexedByTheirKeys(t *testing.T) {
 		t.Error(groups, counts, keys)
 	}
 }
+
+func TestALongSliceDoubles(t *testing.T) {
+	const n = 1 << 17
+	allocs := testing.AllocsPerRun(1, func() {
+		var s []int
+		for i := range n {
+			s = AppendLong(s, i)
+		}
+	})
+	if allocs > 18 {
+		t.Errorf("%v allocations for %d elements", allocs, n)
+	}
+}

@@ -112,12 +112,7 @@ type succession struct {
 func (s *Set) addDeletedInputs(h *history.History, a *checks.Allowances) {
 	first, inputs := map[string]history.TopicID{}, map[namedInput]*succession{}
 	sessions := map[int32]session{}
-	for e := range h.All() {
-		switch e.Kind {
-		case history.SendInvoked, history.DumpEnd, history.Assigned, history.Positioned, history.CommitInvoked, history.TxnOffsets, history.GroupOffset:
-		default:
-			continue
-		}
+	for e := range h.Only(history.SendInvoked, history.DumpEnd, history.Assigned, history.Positioned, history.CommitInvoked, history.TxnOffsets, history.GroupOffset) {
 		t, at := a.Topic(e.Topic), scopeOf(e)
 		if _, known := first[t.Name]; !known {
 			first[t.Name] = e.Topic

@@ -32,25 +32,28 @@ const (
 func (c Comparison) Round() Round {
 	x := Round{Status: Empty}
 	oneEffectIsEnough := (c.Kind == promise.AtLeastOnce || c.Kind == promise.Within) && !c.Untimed // a row can get lost again
-	ids, nameless := map[string]bool{}, 0
-	for _, in := range c.Records {
+	ids, nameless := 0, 0
+	for i, isFirst := range c.EachRecord() {
+		in := c.Records[i]
 		id := in.ID()
 		switch {
 		case c.InRound != nil && !c.InRound(in), slices.ContainsFunc(c.Excused, func(e promise.Record) bool { return e.ID() == id }):
 		case id == "":
 			nameless++
 			x.Records.Unreadable++
-		case ids[id] && oneEffectIsEnough:
+		case !isFirst && oneEffectIsEnough:
 			x.Records.Unreadable++
 		default:
 			x.Records.Checked++
 		}
-		ids[id] = true
+		if isFirst {
+			ids++
+		}
 	}
 	switch {
 	case x.Records.Checked == 0 && nameless > 0:
 		x.Status, x.Why = Unreadable, c.WithoutIDs
-	case x.Records.Unreadable > 0 && (x.Records.Checked == 0 || len(ids) == 1 && c.InRound == nil):
+	case x.Records.Unreadable > 0 && (x.Records.Checked == 0 || ids == 1 && c.InRound == nil):
 		x.Why = EqualIDs
 	case x.Records.Checked == 0:
 	case len(c.Effects) == 0:

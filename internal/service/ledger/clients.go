@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"time"
 
@@ -81,14 +82,17 @@ func (all ClientEvents) CountBelow(offset int64) int {
 
 // EventsOf returns the events of consumers with some kinds.
 func (h *History) EventsOf(kinds ...history.Kind) ClientEvents {
-	return h.selectEvents(func(k history.Kind, _ wiretap.Partition) bool { return slices.Contains(kinds, k) })
+	events := h.Tap.History.Only(append(slices.Clip(kinds), history.CommitDone)...)
+	return h.selectAmong(events, func(k history.Kind, _ wiretap.Partition) bool { return slices.Contains(kinds, k) })
 }
 
-func (h *History) selectEvents(f func(history.Kind, wiretap.Partition) bool) (list ClientEvents) {
+func (h *History) selectEvents(f func(history.Kind, wiretap.Partition) bool) ClientEvents {
+	return h.selectAmong(h.Tap.History.All(), f)
+}
+
+func (h *History) selectAmong(events iter.Seq[*history.Event], f func(history.Kind, wiretap.Partition) bool) (list ClientEvents) {
 	commits := map[int64]*ClientEvent{}
-	index := 0
-	for e := range h.Tap.History.All() {
-		index++
+	for e := range events {
 		switch p := h.Tap.Partition(e); {
 		case e.Kind == history.SendInvoked || e.Kind == history.SendDone:
 		case e.Kind == history.CommitDone:
@@ -98,7 +102,7 @@ func (h *History) selectEvents(f func(history.Kind, wiretap.Partition) bool) (li
 				c.Err = e.Err
 			}
 		case f(e.Kind, p):
-			list = append(list, &ClientEvent{Event: *e, Index: index, In: p, At: time.Duration(e.At), Machine: h.Tap.Machine(e), Group: h.Tap.Group(e), Txn: h.Tap.Txn(e)})
+			list = append(list, &ClientEvent{Event: *e, Index: int(e.Seq) + 1, In: p, At: time.Duration(e.At), Machine: h.Tap.Machine(e), Group: h.Tap.Group(e), Txn: h.Tap.Txn(e)})
 			commits[e.Op] = list[len(list)-1]
 		}
 	}

@@ -161,15 +161,15 @@ func OfBatch(b *wiretap.Batch) Records {
 	if b.Code != 0 {
 		sent.Err = wire.ErrorName(b.Code)
 	}
-	out := make(Records, 0, len(b.Records()))
-	for _, r := range b.Records() {
+	out, sends := make(Records, 0, len(b.Records())), slices.Repeat([]Send{sent}, len(b.Records()))
+	for i, r := range b.Records() {
 		offset := b.Offset
 		if offset >= 0 {
 			offset += int64(r.Index)
 		}
-		s := sent
+		s := &sends[i]
 		s.ID, s.Timestamp, s.Sum = r.ID, r.Timestamp, r.Label
-		out = append(out, Record{Topic: b.Topic, Partition: b.Number, Offset: offset, At: b.Acked, sent: &s}.With(r.Key, r.Value).WithHeaders(run.SentHeaders(r.Headers)))
+		out = append(out, Record{Topic: b.Topic, Partition: b.Number, Offset: offset, At: b.Acked, sent: s}.With(r.Key, r.Value).WithHeaders(run.SentHeaders(r.Headers)))
 	}
 	return out
 }

@@ -1,6 +1,7 @@
 package promise
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -45,13 +46,28 @@ type groupCommits struct {
 	readers   []*partitionReader
 	advances  []advance
 	stale     []Suspicion
+
+	readerOf     map[worker]*partitionReader
+	input, moved map[string]time.Duration // when each machine last got a record, and when its assignment last changed
 }
 
 // partitionReader is a machine that consumes a partition.
 type partitionReader struct {
 	worker
 	// uncommitted are its deliveries since its latest assignment, after its latest commit.
-	uncommitted ledger.ClientEvents
+	uncommitted []delivery
+}
+
+// delivery is a record that a partitionReader has got. A long run has too many to keep their events.
+type delivery struct {
+	offset int64
+	at     time.Duration
+}
+
+// countBelow returns how many deliveries precede an offset. Their offsets must rise.
+func countBelow(all []delivery, offset int64) int {
+	n, _ := slices.BinarySearchFunc(all, offset, func(d delivery, offset int64) int { return cmp.Compare(d.offset, offset) })
+	return n
 }
 
 // advance is a confirmed commit that covered new records.
@@ -62,53 +78,77 @@ type advance struct {
 	input   time.Duration // when the machine last got any record
 }
 
-// groups reads the commits and assignments of each group, and its events of some more kinds.
-func (a Audit) groups(more ...history.Kind) []*groupCommits {
-	all := a.Witness.EventsOf(append(more, history.CommitInvoked, history.Assigned, history.Revoked, history.Lost)...)
+// groups reads the commits and assignments of each group, and if asked its deliveries.
+func (a Audit) groups(withDeliveries bool) []*groupCommits {
+	all := a.Witness.EventsOf(history.CommitInvoked, history.Assigned, history.Revoked, history.Lost)
 	events := all.Where(func(e *ledger.ClientEvent) bool { return !e.Shared })
 	var names []string
-	members := map[[2]string]bool{}
+	members := map[string][]string{}
 	for _, e := range events {
-		if e.Kind != history.Delivered && slices.Contains(a.Machines, e.Machine) {
-			names, members[[2]string{e.Group, e.Machine}] = xslices.AppendNew(names, e.Group), true
+		if slices.Contains(a.Machines, e.Machine) {
+			names, members[e.Group] = xslices.AppendNew(names, e.Group), xslices.AppendNew(members[e.Group], e.Machine)
 		}
 	}
 	return xslices.Map(names, func(name string) *groupCommits {
-		return readCommits(name, events.Where(func(e *ledger.ClientEvent) bool {
-			return e.Group == name || e.Kind == history.Delivered && members[[2]string{name, e.Machine}] // a fetch names no group
-		}))
+		g, rest := newGroupCommits(name), events.Where(func(e *ledger.ClientEvent) bool { return e.Group == name })
+		if withDeliveries {
+			rest = g.readDeliveries(a.Witness.Tap, members[name], rest)
+		}
+		for _, e := range rest {
+			g.read(e)
+		}
+		return g
 	})
 }
 
-func readCommits(group string, events []*ledger.ClientEvent) *groupCommits {
-	g := &groupCommits{name: group, committed: map[wiretap.Partition]*ledger.ClientEvent{}, asked: map[wiretap.Partition]int64{}, owners: map[wiretap.Partition]*ledger.ClientEvent{}}
-	readers, input, moved := map[worker]*partitionReader{}, map[string]time.Duration{}, map[string]time.Duration{}
-	for _, e := range events {
-		k := worker{e.Machine, e.In}
-		if readers[k] == nil {
-			readers[k] = &partitionReader{worker: k}
-			g.readers = append(g.readers, readers[k])
+func newGroupCommits(name string) *groupCommits {
+	return &groupCommits{
+		name: name, committed: map[wiretap.Partition]*ledger.ClientEvent{}, asked: map[wiretap.Partition]int64{}, owners: map[wiretap.Partition]*ledger.ClientEvent{},
+		readerOf: map[worker]*partitionReader{}, input: map[string]time.Duration{}, moved: map[string]time.Duration{},
+	}
+}
+
+// readDeliveries reads those to the members, because a fetch names no group. It also reads the events between them, and returns the
+// later ones.
+func (g *groupCommits) readDeliveries(tap *wiretap.Tap, members []string, events ledger.ClientEvents) ledger.ClientEvents {
+	for e := range tap.History.Only(history.Delivered) {
+		for ; len(events) > 0 && events[0].Seq < e.Seq; events = events[1:] {
+			g.read(events[0])
 		}
-		r := readers[k]
-		below := r.uncommitted.CountBelow(e.Offset)
-		switch e.Kind {
-		case history.Delivered:
-			r.uncommitted, input[e.Machine] = append(r.uncommitted[:below], e), e.At
-		case history.CommitInvoked:
-			if g.asked[e.In] = e.Offset; e.Done == 0 {
-				continue
-			}
-			if below > 0 && (moved[e.Machine] == 0 || e.At > moved[e.Machine]+onRebalance) {
-				g.advances = append(g.advances, advance{e, below, r.uncommitted[0].At, input[e.Machine]})
-			}
-			g.checkOwner(e)
-			r.uncommitted, g.committed[e.In] = r.uncommitted[below:], e
-		default:
-			g.move(e)
-			r.uncommitted, moved[e.Machine] = nil, e.At
+		if machine := tap.Machine(e); slices.Contains(members, machine) {
+			r, at := g.reader(worker{machine, tap.Partition(e)}), time.Duration(e.At)
+			r.uncommitted, g.input[machine] = append(r.uncommitted[:countBelow(r.uncommitted, e.Offset)], delivery{e.Offset, at}), at
 		}
 	}
-	return g
+	return events
+}
+
+func (g *groupCommits) reader(k worker) *partitionReader {
+	r := g.readerOf[k]
+	if r == nil {
+		r = &partitionReader{worker: k}
+		g.readerOf[k], g.readers = r, append(g.readers, r)
+	}
+	return r
+}
+
+// read applies a commit or a change of the assignment.
+func (g *groupCommits) read(e *ledger.ClientEvent) {
+	r := g.reader(worker{e.Machine, e.In})
+	if e.Kind != history.CommitInvoked {
+		g.move(e)
+		r.uncommitted, g.moved[e.Machine] = nil, e.At
+		return
+	}
+	if g.asked[e.In] = e.Offset; e.Done == 0 {
+		return
+	}
+	below := countBelow(r.uncommitted, e.Offset)
+	if moved := g.moved[e.Machine]; below > 0 && (moved == 0 || e.At > moved+onRebalance) {
+		g.advances = append(g.advances, advance{e, below, r.uncommitted[0].at, g.input[e.Machine]})
+	}
+	g.checkOwner(e)
+	r.uncommitted, g.committed[e.In] = r.uncommitted[below:], e
 }
 
 // A commit within onRebalance of a rebalance may come from a rebalance listener, so it doesn't show the usual commit interval.
@@ -146,7 +186,7 @@ func (g *groupCommits) checkOwner(e *ledger.ClientEvent) {
 
 // StaleCommits returns the first commit of each group by which a member moved back a partition that it didn't own.
 func (a Audit) StaleCommits() (list []Suspicion) {
-	for _, g := range a.groups() {
+	for _, g := range a.groups(false) {
 		if x := xslices.Find(g.stale, func(x *Suspicion) bool { return slices.Contains(a.Machines, x.Committer) }); x != nil {
 			list = append(list, *x)
 		}

@@ -64,16 +64,20 @@ func (a Audit) Duplicates(b *Check) (list []Suspicion) {
 	}
 	f := &surplusFinder{windowFinder: newWindowFinder(&all, Exposure{}), Disturbances: a.Disturbances(), w: w, latest: map[worker]*hold{}, avoidable: map[*hold]bool{}}
 	sent := b.Sent()
-	f.readWrites(w.Tap, sent)
+	f.readCopies(w.Tap, sent)
+	examined := f.examinedIDs(repeated)
+	f.readEffects(sent, func(id string) bool { return examined[id] })
 	f.events = w.EventsOf(history.CommitInvoked, history.GroupOffset, history.Positioned, history.Assigned, history.Revoked).ByPartition()
 	holds := map[*carrier][]*hold{}
-	for _, h := range xslices.Filter(readHolds(w.Tap, f.carriers), func(h *hold) bool { return slices.Contains(a.Machines, h.machine) }) {
+	for _, h := range slices.DeleteFunc(readHolds(w.Tap, f.carriers), func(h *hold) bool { return !slices.Contains(a.Machines, h.machine) }) {
+		earlier := holds[h.carrier]
 		for _, id := range h.ids {
 			if repeated[id] && !w.UsesShareGroups() {
-				f.examineHold(id, h, holds[h.carrier])
+				f.examineHold(id, h, earlier)
+				holds[h.carrier] = append(earlier, h)
 			}
 		}
-		holds[h.carrier], f.latest[worker{h.machine, h.In()}] = append(holds[h.carrier], h), h
+		f.latest[worker{h.machine, h.In()}] = h
 	}
 	f.withoutFault(repeated, sent)
 	for _, x := range f.found {
@@ -87,18 +91,28 @@ func (a Audit) Duplicates(b *Check) (list []Suspicion) {
 
 // repeatedIDs returns those of the records with more effects than different outputs.
 func (b *Check) repeatedIDs() map[string]bool {
-	counts, repeated := map[string]int{}, map[string]bool{}
-	for _, x := range b.Effects {
-		if isOwn(x) && !isLetter(x) {
-			counts[x.ID]++
-		}
-	}
-	for _, r := range b.Records {
-		if id := r.ID(); counts[id] > max(len(b.tallies[id].groups), 1) {
-			repeated[id] = true
+	repeated := map[string]bool{}
+	for r, effects := range b.index().distinct() {
+		if n := xslices.Count(effects, func(x Effect) bool { return isOwn(x) && !isLetter(x) }); n > 1 && n > len(b.tallies[r.ID()].groups) {
+			repeated[r.ID()] = true
 		}
 	}
 	return repeated
+}
+
+// examinedIDs returns those whose writes matter: the repeated ones, and for workedOnLater those of the next records.
+func (f *surplusFinder) examinedIDs(repeated map[string]bool) map[string]bool {
+	ids := map[string]bool{}
+	for at, c := range f.carriers { // unordered: the result is a set
+		if !slices.ContainsFunc(c.ids, func(id string) bool { return repeated[id] }) {
+			continue
+		}
+		at.Offset++
+		for _, id := range slices.Concat(c.ids, cmp.Or(f.carriers[at], c).ids) {
+			ids[id] = true
+		}
+	}
+	return ids
 }
 
 // note adds a record to the surplus with a cause. The first record describes it.

@@ -5,9 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/checks/history"
 	"trial/internal/phrase"
-	"trial/internal/service/ledger"
 	"trial/internal/xslices"
 )
 
@@ -40,13 +38,14 @@ func (g *groupCommits) pattern(d Disturbances) (p commitPattern, known bool) {
 type behind struct {
 	*groupCommits
 	commitPattern
-	records []*ledger.ClientEvent // the uncommitted deliveries; the first one is finished
+	worker
+	records []delivery // the uncommitted deliveries; the first one is finished
 }
 
 // firstBehind returns the first overdue partition, or nil. A group that may commit by count must be behind by more than some batches.
 func (a Audit) firstBehind(w CommitWait, since time.Duration, batches int) *behind {
 	d, now := a.Disturbances(), w.Now()
-	for _, g := range a.groups(history.Delivered) {
+	for _, g := range a.groups(true) {
 		p, known := g.pattern(d)
 		needsCommits := w.NeedsCommits != nil && w.NeedsCommits(g.name)
 		if !known && !needsCommits { // it may keep its offsets elsewhere
@@ -59,16 +58,16 @@ func (a Audit) firstBehind(w CommitWait, since time.Duration, batches int) *behi
 		for _, r := range g.readers {
 			open := r.uncommitted
 			if c := g.committed[r.in]; c != nil {
-				open = open[open.CountBelow(c.Offset):]
+				open = open[countBelow(open, c.Offset):]
 			}
 			if len(open) == 0 || !topics[r.in.Topic] && !(needsCommits && g.owners[r.in] != nil) || p.needsInput && len(open) <= batches*p.batch {
 				continue
 			}
 			first := open[0]
-			isOverdue := first.At <= since && now-first.At > p.interval+p.interval/4+2*settles && w.Finished(r.in.Topic, r.in.Number, first.Offset)
-			hasTried := g.asked[r.in] > first.Offset // failing commits have their own check
+			isOverdue := first.at <= since && now-first.at > p.interval+p.interval/4+2*settles && w.Finished(r.in.Topic, r.in.Number, first.offset)
+			hasTried := g.asked[r.in] > first.offset // failing commits have their own check
 			if isOverdue && !hasTried && !d.Hinder(r.machine, since, now) && d.Stopped(r.machine, since, now) == 0 {
-				return &behind{g, p, open}
+				return &behind{g, p, r.worker, open}
 			}
 		}
 	}
@@ -113,14 +112,14 @@ func (a Audit) AwaitCommits(w CommitWait) *Suspicion {
 
 func (x *behind) suspicion() *Suspicion {
 	first := x.records[0]
-	partition := fmt.Sprintf("%s-%d", first.In.Topic, first.In.Number)
-	s := &Suspicion{Service: ServiceOf(first.Machine), Subject: first.In.Topic, At: first.At, Committer: first.Machine,
-		Headline: fmt.Sprintf("%s left %s of %s uncommitted for %d minutes, from offset %d on", first.Machine,
-			phrase.Count(len(x.records), "consumed record"), partition, LongestPace/time.Minute, first.Offset)}
-	if c := x.committed[first.In]; c != nil {
+	partition := fmt.Sprintf("%s-%d", x.in.Topic, x.in.Number)
+	s := &Suspicion{Service: ServiceOf(x.machine), Subject: x.in.Topic, At: first.at, Committer: x.machine,
+		Headline: fmt.Sprintf("%s left %s of %s uncommitted for %d minutes, from offset %d on", x.machine,
+			phrase.Count(len(x.records), "consumed record"), partition, LongestPace/time.Minute, first.offset)}
+	if c := x.committed[x.in]; c != nil {
 		s.Details = append(s.Details, fmt.Sprintf("%s  %s sent the last commit of %s, with offset %d", When(c.At), c.Machine, partition, c.Offset))
 	}
-	s.Details = append(s.Details, fmt.Sprintf("%s  %s fetched %s@%d", When(first.At), first.Machine, partition, first.Offset),
+	s.Details = append(s.Details, fmt.Sprintf("%s  %s fetched %s@%d", When(first.at), x.machine, partition, first.offset),
 		"The next rebalance repeats these records. Commit each finished record, also after an error or a gap between offsets. A commit by count needs a timer too.")
 	return s
 }

@@ -11,8 +11,11 @@ import (
 
 // Elements returns the different elements of a JSON array, and false for any other text. Strings are without their quotes.
 func Elements(text string) (elements []string, isArray bool) {
-	var list []json.RawMessage
-	if len(text) == 0 || text[0] != '[' || json.Unmarshal([]byte(text), &list) != nil {
+	if len(text) == 0 || text[0] != '[' {
+		return nil, false
+	}
+	var list []json.RawMessage // it is on the heap, so other texts return before it
+	if json.Unmarshal([]byte(text), &list) != nil {
 		return nil, false
 	}
 	for _, raw := range list {
@@ -26,10 +29,10 @@ func (b *Check) spread() (all []Effect) {
 	if !slices.ContainsFunc(b.Effects, func(x Effect) bool { return len(x.ID) > 0 && x.ID[0] == '[' }) {
 		return b.Effects
 	}
-	known := xslices.Keys(b.Records, Record.ID)
+	known := b.index()
 	for _, x := range b.Effects {
 		ids, isArray := Elements(x.ID)
-		if !isArray || known[x.ID] {
+		if !isArray || known.hasRecord(x.ID) {
 			ids = []string{x.ID}
 		}
 		for _, x.ID = range ids {

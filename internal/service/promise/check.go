@@ -51,6 +51,7 @@ type Check struct {
 
 	allEffects []Effect         // before Broken has set some aside
 	tallies    map[string]tally // by id
+	indexed    *idIndex         // see index
 
 	excused func(Record) bool // see Witness.Excuse; may be nil
 	spared  Records
@@ -84,36 +85,35 @@ func (b *Check) Broken() bool {
 	if b.MayRepeat {
 		b.Effects = withoutRepeats(b.Effects)
 	}
-	byID := xslices.GroupBy(b.Effects, ledger.IDOf)
-	matched := slices.ContainsFunc(b.Records, func(r Record) bool { return len(byID[r.ID()]) > 0 || b.isPartial(r.ID()) })
+	byID := b.index()
+	matched := slices.ContainsFunc(b.Records, func(r Record) bool { return len(byID.effectsOf(r.ID())) > 0 || b.isPartial(r.ID()) })
 	switch {
 	case !matched && len(b.Effects) > 0:
 		b.symptom, b.headline = Unmatched, b.Title+": no effect has the id of a record. "+b.HowToMatch
 		return true
-	case b.aborted(byID):
+	case b.aborted():
 		return true
 	case b.Kind == InOrderByKey:
-		return b.order(byID)
+		return b.order(xslices.GroupBy(b.Effects, ledger.IDOf))
 	}
 	isLost := func(id string, n int) bool { return n == 0 && !b.isPartial(id) }
 	lacksOutputs := func(id string, _ int) bool { return b.isPartial(id) }
-	return b.Kind != AtMostOnce && (b.count(Lost, isLost, byID) || b.count(Lost, lacksOutputs, byID)) ||
-		b.Kind != AtLeastOnce && b.Kind != Within && (b.duplicated(byID) || b.foreign())
+	return b.Kind != AtMostOnce && (b.count(Lost, isLost) || b.count(Lost, lacksOutputs)) ||
+		b.Kind != AtLeastOnce && b.Kind != Within && (b.duplicated() || b.foreign())
 }
 
 // duplicated looks for records with several effects.
-func (b *Check) duplicated(byID map[string][]Effect) bool {
+func (b *Check) duplicated() bool {
 	ambiguous := b.AmbiguousIDs()
-	return b.count(Repeated, func(id string, n int) bool { return n > 1 && !ambiguous[id] }, byID)
+	return b.count(Repeated, func(id string, n int) bool { return n > 1 && !ambiguous[id] })
 }
 
 // foreign looks for effects without a record.
 func (b *Check) foreign() bool {
-	known := xslices.Keys(b.Records, Record.ID)
-	i := slices.IndexFunc(b.Effects, func(x Effect) bool { return !known[x.ID] })
-	if i < 0 || b.Others {
+	if !b.index().hasUnknown() || b.Others {
 		return false
 	}
+	known := xslices.Keys(b.Records, Record.ID)
 	uncommitted := map[string]Record{} // by id
 	firstOf := map[string]int{}        // by topic, because joined lists can have different ids
 	for at, r := range slices.Backward(b.Records) {
@@ -129,7 +129,7 @@ func (b *Check) foreign() bool {
 			known[id] = true
 		}
 	}
-	for _, x := range b.Effects[i:] {
+	for _, x := range b.Effects {
 		if known[x.ID] {
 			continue
 		}
@@ -150,36 +150,31 @@ func (b *Check) foreign() bool {
 }
 
 // count looks for records with a wrong number of effects.
-func (b *Check) count(symptom Symptom, wrong func(id string, n int) bool, byID map[string][]Effect) bool {
-	ids := map[string]bool{}
+func (b *Check) count(symptom Symptom, wrong func(id string, n int) bool) bool {
+	ids := b.index()
 	b.violating = nil
-	for _, r := range b.Records {
-		id := r.ID()
-		if ids[id] {
-			continue
-		}
-		ids[id] = true
-		if x := own(byID[id]); wrong(id, len(x)) && !b.inRange[id] {
+	for r, effects := range ids.distinct() {
+		if id, x := r.ID(), own(effects); wrong(id, len(x)) && !b.inRange[id] {
 			if len(x) == 0 && b.excused != nil && b.excused(r) {
 				b.spared = append(b.spared, r)
 				continue
 			}
 			if b.violating = append(b.violating, r); len(b.violating) == 1 {
-				b.record, b.at = r, x
+				b.record, b.at = r, slices.Clone(x)
 			}
 		}
 	}
 	if len(b.violating) == 0 {
 		return false
 	}
-	b.symptom, b.affected, b.checked = symptom, len(b.violating), len(ids)
+	b.symptom, b.affected, b.checked = symptom, len(b.violating), int(ids.ofRecords)
 	return true
 }
 
 // aborted looks for an effect of a record that the load has aborted.
-func (b *Check) aborted(byID map[string][]Effect) bool {
+func (b *Check) aborted() bool {
 	for _, r := range b.Aborted {
-		if x := xslices.Find(byID[r.ID()], func(x *Effect) bool { return !x.Mention }); x != nil && !b.inRange[r.ID()] {
+		if x := xslices.Find(b.index().effectsOf(r.ID()), func(x *Effect) bool { return !x.Mention }); x != nil && !b.inRange[r.ID()] {
 			b.uncommitted(r, *x)
 			return true
 		}

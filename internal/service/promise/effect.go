@@ -6,6 +6,7 @@ import (
 
 	"trial/client"
 	"trial/internal/service/ledger"
+	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )
 
@@ -23,7 +24,7 @@ type Log struct {
 func (l *Log) Add(parts ...Effect) {
 	for _, x := range parts {
 		x.Index = l.added
-		l.Effects = append(l.Effects, x)
+		l.Effects = xslices.AppendLong(l.Effects, x)
 	}
 	l.added++
 }

@@ -96,8 +96,8 @@ func (b *Check) lookOrdinary(strays []Effect) bool {
 
 // Strays returns the effects whose id no record has that was sent, to any topic but that of the outputs.
 func (b *Check) Strays() []Effect {
-	known := xslices.Keys(b.Records, Record.ID)
-	isStray := func(x Effect) bool { return !known[x.ID] && !isLetter(x) }
+	ids, known := b.index(), map[string]bool{}
+	isStray := func(x Effect) bool { return !ids.hasRecord(x.ID) && !known[x.ID] && !isLetter(x) }
 	if b.Others || len(b.Records) == 0 || !slices.ContainsFunc(b.allEffects, isStray) {
 		return nil
 	}

@@ -14,13 +14,13 @@ import (
 func (b *Check) AmbiguousIDs() map[string]bool {
 	checksTombstones := slices.ContainsFunc(b.Records, Record.IsTombstone)
 	// Sent is costly, and another tombstone matters only for an id with several effects.
-	if !checksTombstones && (len(xslices.Keys(b.Effects, ledger.IDOf)) == len(b.Effects) || !slices.ContainsFunc(b.Sent(), Record.IsTombstone)) {
+	if !checksTombstones && (!b.index().repeats || !slices.ContainsFunc(b.Sent(), Record.IsTombstone)) {
 		return nil
 	}
-	effects := xslices.GroupBy(b.Effects, ledger.IDOf)
+	effects := b.index().effectsOf
 	// Equal records in a topic are duplicates. Equal lines or calls may also be those of a value and its tombstone.
 	hasSeveral := func(r Record) bool {
-		all := own(effects[r.ID()])
+		all := own(effects(r.ID()))
 		return len(all) > 1 && (!all[0].InTopic() || len(groupBy(all, verbatim)) > 1)
 	}
 	count, topics := map[string]int{}, map[string]Record{}
@@ -44,7 +44,7 @@ func (b *Check) AmbiguousIDs() map[string]bool {
 	for _, r := range b.Records {
 		id := r.ID()
 		// The output of an earlier value mentions the tombstone's id if it keeps the key.
-		onlyMentioned := len(effects[id]) > 0 && !slices.ContainsFunc(effects[id], isOwn)
+		onlyMentioned := len(effects(id)) > 0 && !slices.ContainsFunc(effects(id), isOwn)
 		if r.IsTombstone() && (count[id] > 1 || ofValue[id] || onlyMentioned) || !r.IsTombstone() && ofTombstone[id] && hasSeveral(r) {
 			ambiguous[id] = true
 		}

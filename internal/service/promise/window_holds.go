@@ -56,7 +56,7 @@ type holdReader struct {
 }
 
 func readHolds(tap *wiretap.Tap, carriers map[ledger.Position]*carrier) []*hold {
-	r := &holdReader{tap: tap, carriers: carriers, last: map[string]*commitStep{}, moved: map[string]bool{}}
+	r := &holdReader{tap: tap, carriers: carriers, holds: make([]*hold, 0, len(carriers)), last: map[string]*commitStep{}, moved: map[string]bool{}}
 	r.readGroups()
 	r.readShares()
 	return r.holds
@@ -79,20 +79,18 @@ func (r *holdReader) step(x release, txn *wiretap.Txn) *commitStep {
 
 func (r *holdReader) readGroups() {
 	open, asked := map[heldPlace][]*hold{}, map[int64]time.Duration{} // open has each partition at offset 0, sorted by offsets
-	for e := range r.tap.History.All() {
-		if e.Kind == history.SendInvoked || e.Kind == history.SendDone {
-			continue
-		}
+	for e := range r.tap.History.Only(history.Delivered, history.Assigned, history.Revoked, history.Lost, history.CommitInvoked, history.CommitDone) {
 		at, k := time.Duration(e.At), heldPlace{r.tap.Machine(e), ledger.Position{In: r.tap.Partition(e)}}
-		below, _ := slices.BinarySearchFunc(open[k], e.Offset, func(h *hold, offset int64) int { return int(min(max(h.Offset-offset, -1), 1)) })
+		held := open[k]
+		below, _ := slices.BinarySearchFunc(held, e.Offset, func(h *hold, offset int64) int { return int(min(max(h.Offset-offset, -1), 1)) })
 		switch e.Kind {
 		case history.Delivered:
 			if c := r.carriers[ledger.Position{In: k.In, Offset: e.Offset}]; c != nil {
 				h := &hold{carrier: c, machine: k.machine, got: at}
-				for _, old := range open[k][below:] {
+				for _, old := range held[below:] {
 					old.again = at
 				}
-				r.holds, open[k] = append(r.holds, h), append(open[k][:below], h)
+				r.holds, open[k] = append(r.holds, h), append(held[:below], h)
 			}
 		case history.Assigned, history.Revoked, history.Lost:
 			r.moved[k.machine] = true
@@ -101,7 +99,7 @@ func (r *holdReader) readGroups() {
 			}
 		case history.CommitInvoked:
 			asked[e.Op] = at
-			for _, h := range open[k][:below] {
+			for _, h := range held[:below] {
 				h.asked = true
 			}
 		case history.CommitDone:
@@ -110,10 +108,10 @@ func (r *holdReader) readGroups() {
 				x.at = txn.Asked
 			}
 			if step := r.step(x, txn); e.Outcome == history.OK {
-				for _, h := range open[k][:below] {
+				for _, h := range held[:below] {
 					h.freed = step
 				}
-				open[k] = open[k][below:]
+				open[k] = held[below:]
 			}
 		}
 	}

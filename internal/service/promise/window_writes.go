@@ -46,27 +46,31 @@ func (w timedWrite) precedes(c *commitStep) bool {
 
 // idSet finds the ids of a check in texts, in a time that does not grow with their number.
 type idSet struct {
-	has     map[string]bool
+	index   *idIndex
 	lengths []int
 }
 
-func (s *idSet) add(id string) {
-	if id != "" {
-		s.has[id], s.lengths = true, xslices.AppendNew(s.lengths, len(id))
+func newIDSet(index *idIndex) idSet {
+	s := idSet{index: index}
+	for r := range index.distinct() {
+		s.lengths = xslices.AppendNew(s.lengths, len(r.ID()))
 	}
+	return s
 }
+
+func (s *idSet) has(id string) bool { return id != "" && s.index.hasRecord(id) }
 
 // in returns the ids that are one of some texts, or that HasID finds in them. An id may come more than once.
 func (s *idSet) in(texts ...string) (ids []string) {
 	for _, text := range texts {
-		if s.has[text] {
+		if s.has(text) {
 			ids = append(ids, text)
 			continue
 		}
 		inWord := false
 		for i, c := range text {
 			for k := 0; k < len(s.lengths) && !inWord && c != ' '; k++ {
-				if end := i + s.lengths[k]; end <= len(text) && s.has[text[i:end]] && ledger.HasID(text[i:end], text[i:min(end+1, len(text))]) {
+				if end := i + s.lengths[k]; end <= len(text) && s.has(text[i:end]) && ledger.HasID(text[i:end], text[i:min(end+1, len(text))]) {
 					ids = append(ids, text[i:end])
 				}
 			}
@@ -76,15 +80,14 @@ func (s *idSet) in(texts ...string) (ids []string) {
 	return ids
 }
 
-// readWrites finds the copies and the effects of each record.
-func (f *windowFinder) readWrites(tap *wiretap.Tap, sent Records) {
-	f.readCopies(sent)
+// readCopies finds the copies of each record, in topics and in databases.
+func (f *windowFinder) readCopies(tap *wiretap.Tap, sent Records) {
+	f.readForwarded(sent)
 	f.readStatements(slices.Concat(tap.Stores.Statements, f.Transactions))
-	f.readEffects(sent)
 }
 
-// readCopies finds the records that services have passed on to other topics.
-func (f *windowFinder) readCopies(sent Records) {
+// readForwarded finds the records that services have passed on to other topics.
+func (f *windowFinder) readForwarded(sent Records) {
 	firsts := xslices.DistinctBy(f.Records, func(r Record) string { return r.Topic }) // of each topic, because joined lists can have different ids
 	for _, r := range sent {
 		if r.Topic == f.Output || r.Send().Batch == nil || !ledger.Acked(r) || f.carriers[ledger.PositionOf(r)] != nil {
@@ -138,11 +141,13 @@ func headOf(text string) string {
 	return text
 }
 
-// readEffects notes the effects that have a time. Those of an id are in the order of time.
-func (f *windowFinder) readEffects(sent Records) {
+// readEffects notes the effects that have a time and a wanted id. Those of an id are in the order of time.
+func (f *windowFinder) readEffects(sent Records, wanted func(id string) bool) {
 	for i, x := range ledger.Attribute(f.Effects, sent) {
 		w := timedWrite{machine: x.Machine, left: x.At - x.Took, done: x.At, keyed: x.Keyed}
 		switch {
+		case !wanted(x.ID):
+			continue
 		case x.InTopic():
 			w = writeOf(*x.Record)
 		case f.Untimed || f.Effects[i].InTopic():

@@ -48,7 +48,8 @@ func (b *Check) Windows(w *Witness, e Exposure) service.Windows {
 		return service.Windows{}
 	}
 	f, sent := newWindowFinder(b, e), b.Sent()
-	f.readWrites(w.Tap, sent)
+	f.readCopies(w.Tap, sent)
+	f.readEffects(sent, f.ids.index.hasRecord)
 	holds := append(f.requests(), readHolds(w.Tap, f.carriers)...)
 	found := f.examine(holds)
 	f.findSurvivors(holds, sent)
@@ -56,12 +57,13 @@ func (b *Check) Windows(w *Witness, e Exposure) service.Windows {
 }
 
 func newWindowFinder(b *Check, e Exposure) *windowFinder {
-	f := &windowFinder{Check: b, Exposure: e, ids: idSet{has: map[string]bool{}}, carriers: map[ledger.Position]*carrier{}, effects: map[string][]timedWrite{},
-		copies: map[string][]timedWrite{}, files: map[string][]Printed{}, checked: map[*commitStep]bool{}, open: map[*commitStep]bool{},
+	f := &windowFinder{Check: b, Exposure: e, ids: newIDSet(b.index()), carriers: make(map[ledger.Position]*carrier, len(b.Records)),
+		effects: map[string][]timedWrite{}, copies: map[string][]timedWrite{}, files: map[string][]Printed{}, checked: map[*commitStep]bool{}, open: map[*commitStep]bool{},
 		unsure: map[string]bool{}}
-	for _, r := range b.Records {
-		f.ids.add(r.ID())
-		f.carriers[ledger.PositionOf(r)] = &carrier{r, []string{r.ID()}}
+	carriers, ids := make([]carrier, len(b.Records)), xslices.Map(b.Records, Record.ID)
+	for i, r := range b.Records {
+		carriers[i] = carrier{r, ids[i : i+1 : i+1]}
+		f.carriers[ledger.PositionOf(r)] = &carriers[i]
 	}
 	return f
 }
@@ -95,7 +97,7 @@ func (f *windowFinder) examine(holds []*hold) service.Windows {
 	}
 	f.found.Count = service.WindowCount{Commits: len(f.checked), Seen: len(f.open)}
 	if slices.ContainsFunc(f.Effects, func(x Effect) bool {
-		return f.ids.has[x.ID] && !isLetter(x) && !f.unsure[x.ID] && len(f.effects[x.ID]) == 0
+		return f.ids.has(x.ID) && !isLetter(x) && !f.unsure[x.ID] && len(f.effects[x.ID]) == 0
 	}) {
 		f.found.Count.Untimed = []string{f.Name}
 	}

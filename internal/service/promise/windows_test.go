@@ -21,7 +21,7 @@ func windowsOf(kind Kind, records int, commits func(i int) time.Duration, lines 
 		holds = append(holds, &hold{carrier: &carrier{r, []string{r.ID()}}, machine: "app-1", got: got, freed: step})
 	}
 	f := newWindowFinder(b, Exposure{NewLines: map[string][]Printed{"app-1": lines}, At: func(string, time.Duration) (time.Duration, bool) { return 0, true }})
-	f.readEffects(nil)
+	f.readEffects(nil, f.ids.has)
 	return f.examine(holds)
 }
 
@@ -68,17 +68,14 @@ func TestACopyIsFoundByTheIDOfEachJoinedList(t *testing.T) {
 	s := newScene(t, "a")
 	refunds := Records{{Topic: "refunds", Key: "a"}}.By(func(r Record) string { return "refund of " + r.Key })
 	f := newWindowFinder(&Check{Records: append(Records{{Topic: "sales", Value: "x"}}, refunds...)}, Exposure{})
-	f.readCopies(s.w.Sent())
+	f.readForwarded(s.w.Sent())
 	if len(f.copies["refund of a"]) != 1 {
 		t.Errorf("the copies are %v", f.copies)
 	}
 }
 
 func TestIDsAreFoundAsWords(t *testing.T) {
-	s := idSet{has: map[string]bool{}}
-	for _, id := range []string{"rec-1", "rec-12", "rec-2", "7"} {
-		s.add(id)
-	}
+	s := newIDSet(newIDIndex(Records{{Value: "rec-1"}, {Value: "rec-12"}, {Value: "rec-2"}, {Value: "7"}, {}}, nil))
 	if got := s.in(`('of-rec-12', 'xrec-2', 7)`, "7"); !slices.Equal(got, []string{"rec-12", "7"}) {
 		t.Error(got)
 	}

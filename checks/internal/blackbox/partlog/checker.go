@@ -249,10 +249,7 @@ func (c *checker) findEnds() {
 	if len(c.a.Ends) == 0 {
 		return
 	}
-	for e := range c.h.All() {
-		if e.Kind != history.Delivered && e.Kind != history.Dumped && e.Kind != history.DumpEnd {
-			continue
-		}
+	for e := range c.h.Only(history.Delivered, history.Dumped, history.DumpEnd) {
 		p := &c.parts[c.part(e.Topic, e.Partition)]
 		for k := range p.ends {
 			// The final read always belongs to the last era, even if its records have leader epochs
