@@ -16,9 +16,9 @@
 // # Startup
 //
 // A test starts programs many times, so Trial shortens their startup. A JVM gets only the quick compiler and, from Java
-// 13, a class archive; the user's own JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS take priority. The official Python images
-// lack bytecode, so Trial compiles the imported modules once. These archives take up to 512 MB in TRIAL_CACHE. They are
-// rebuilt after any change to the programs, so the cache never changes a run.
+// 13, a class archive, even if its class path has directories; the user's own JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS
+// take priority. The official Python images lack bytecode, so Trial compiles the imported modules once. These archives
+// take up to 512 MB in TRIAL_CACHE. They are rebuilt after any change to the programs, so the cache never changes a run.
 //
 // A new cluster's group coordinator answers NOT_COORDINATOR for its first milliseconds, and librdkafka can stall on
 // that error. A production cluster is long past that point. So Trial's brokers name a coordinator to librdkafka only

@@ -29,6 +29,14 @@ type Command struct {
 	Lookups *Lookups
 }
 
+// The files of a JVM's class archive. A JVM writes both to ArchiveVolume, if its machine has that volume. To use the archive, put both
+// in one directory of MachineConfig.Files.
+const (
+	ArchiveVolume    = "/var/cache/trial"
+	ClassArchive     = "classes.jsa"
+	ClassDirectories = "classes.dirs" // those of its class path, if it has any
+)
+
 // Socket is a TCP socket that listens or dials, with its process.
 type Socket struct {
 	Addr netip.AddrPort // at which it listens, or that it dials

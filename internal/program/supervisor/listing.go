@@ -11,6 +11,8 @@ func (t *thread) getdents(f *file) int64 {
 		return fail(unix.ENOTDIR)
 	case d.inode.links == 0:
 		return fail(unix.ENOENT)
+	case t.hidesClasses(d.inode):
+		return 0
 	case d.inode.disk.readsMayFail() && t.position(t.int(0)) == 0:
 		return t.listOnDisk(d.inode, func() int64 {
 			if t.file(0) != f { // another thread has closed it

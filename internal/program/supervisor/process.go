@@ -13,23 +13,24 @@ import (
 
 // Process is a process of a machine.
 type Process struct {
-	m              *Machine
-	id, real       int // the program sees only id
-	group, session int
-	threads        []*thread
-	exe            string
-	strings        [2]string // the arguments and the environment
-	hasExecuted    bool      // a program since its fork
-	sharesMemory   bool      // with its parent, until it executes a program
-	heapEnd        uint64
-	resident       int64 // bytes of memory, when they were last measured
-	inherited      int64 // bytes that it has shared with its parent at first, if the machine has a limit
-	faults         int64 // of the real process, at its last stop
-	overLimit      OverLimit
-	limits         limits
-	settings       map[uint64]uint64 // of prctl, by the option that reads them
-	prefixes       []Prefix          // see Command
-	agent          agentState
+	m                *Machine
+	id, real         int // the program sees only id
+	group, session   int
+	threads          []*thread
+	exe              string
+	strings          [2]string // the arguments and the environment
+	hasExecuted      bool      // a program since its fork
+	sharesMemory     bool      // with its parent, until it executes a program
+	heapEnd          uint64
+	resident         int64 // bytes of memory, when they were last measured
+	inherited        int64 // bytes that it has shared with its parent at first, if the machine has a limit
+	faults           int64 // of the real process, at its last stop
+	overLimit        OverLimit
+	limits           limits
+	settings         map[uint64]uint64 // of prctl, by the option that reads them
+	prefixes         []Prefix          // see Command
+	agent            agentState
+	classDirectories string // see noteClassDirectory
 	openFiles
 	account
 

@@ -4,11 +4,13 @@ package languages
 
 import (
 	"errors"
+	"path"
 	"strings"
 	"testing"
 	"time"
 
 	"trial/internal/program"
+	"trial/internal/program/supervisor"
 	"trial/internal/xslices"
 	"trial/tests/internal/example"
 )
@@ -61,5 +63,42 @@ func TestAJVMWithAnAOTCacheRunsUninstrumented(t *testing.T) {
 	w, _, err := runScript(t, dir, commandOf(t, "java @aot.options -jar hello.jar"), &program.CodeSetting{})
 	if got := withoutGreeting(w); strings.Join(got, "|") != "hello" || err != nil || len(w.Uninstrumented()) != 1 {
 		t.Errorf("the output is %q; %v, %v", got, err, w.Uninstrumented())
+	}
+}
+
+// HotSpot alone refuses to archive classes if the class path has a directory.
+func TestClassesInADirectoryAreArchived(t *testing.T) {
+	dir := javaPrograms(t, quickJavac+"Lists.java && cd other && "+quickJavac+"Lists.java")
+	run := func(s *program.Service, options func(*program.Machine) string) string {
+		w, _ := example.OpenWorld(nil)
+		t.Cleanup(w.Close)
+		s.Name, s.Names, s.Restart = "app", []string{"app"}, program.Never
+		s.Command = func(m *program.Machine) ([]string, []string) {
+			return commandOf(t, "java -cp classes "+options(m)+" Lists"), m.Environment()
+		}
+		example.Must(0, w.Add(s))
+		example.Must(0, w.Run(w.Now()+10*time.Second))
+		return strings.Join(withoutGreeting(w), "\n") + "\n"
+	}
+	maker := &program.Service{Dir: dir, Volumes: []string{supervisor.ArchiveVolume}}
+	run(maker, func(*program.Machine) string {
+		return "-XX:ArchiveClassesAtExit=" + path.Join(supervisor.ArchiveVolume, supervisor.ClassArchive)
+	})
+	files := map[string][]byte{}
+	for _, name := range []string{supervisor.ClassArchive, supervisor.ClassDirectories} {
+		files[name] = maker.Machines()[0].ReadFile(path.Join(supervisor.ArchiveVolume, name))
+	}
+	uses := func(m *program.Machine) string {
+		return "-Xlog:class+load -XX:SharedArchiveFile=" + m.File(supervisor.ClassArchive)
+	}
+	output := run(&program.Service{Dir: dir, Files: files, Code: &program.CodeSetting{}}, uses)
+	if !strings.Contains(output, "\nlists 1\n") {
+		t.Errorf("the program doesn't see its directory:\n%s", output)
+	}
+	if output := run(&program.Service{Dir: dir, Files: files}, uses); !strings.Contains(output, " Lists source: shared objects file") {
+		t.Errorf("the class is not from the archive:\n%s", output)
+	}
+	if output := run(&program.Service{Dir: dir + "/other", Files: files}, uses); !strings.Contains(output, "\nother\n") {
+		t.Errorf("a JVM in another directory doesn't run its own class:\n%s", output)
 	}
 }

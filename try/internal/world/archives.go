@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"trial/internal/program"
+	"trial/internal/program/supervisor"
 	"trial/internal/service/spec"
 )
 
@@ -13,18 +14,13 @@ import (
 // deterministic, so a replay gets the same files.
 type Archive map[string][]byte
 
-const (
-	classesName   = "classes.jsa"
-	archiveVolume = "/var/cache/trial"
-)
-
 // javaOptions returns the options that make or use the archive.
 func (w *World) javaOptions(v *spec.Service, m *program.Machine) string {
 	switch {
 	case w.MakesArchives && v.IsJava():
-		return "-XX:ArchiveClassesAtExit=" + archiveVolume + "/" + classesName
-	case w.Archives[v.ReleaseName()][classesName] != nil:
-		return "-Xlog:cds*=off -XX:SharedArchiveFile=" + m.File(classesName)
+		return "-XX:ArchiveClassesAtExit=" + supervisor.ArchiveVolume + "/" + supervisor.ClassArchive
+	case w.Archives[v.ReleaseName()][supervisor.ClassArchive] != nil:
+		return "-Xlog:cds*=off -XX:SharedArchiveFile=" + m.File(supervisor.ClassArchive)
 	}
 	return ""
 }
@@ -62,8 +58,12 @@ func (w *World) CollectArchives(services []*spec.Service) map[string]Archive {
 		archive := bytecodeOf(v, m)
 		if v.IsJava() && m.Running() && w.Stage.Stop(m.Name()) == nil {
 			w.Await(time.Minute, func() bool { return !m.Running() })
-			if classes := m.ReadFile(archiveVolume + "/" + classesName); len(classes) > 0 {
-				archive[classesName] = classes
+			for _, name := range []string{supervisor.ClassArchive, supervisor.ClassDirectories} {
+				content := m.ReadFile(supervisor.ArchiveVolume + "/" + name)
+				if len(content) == 0 {
+					break
+				}
+				archive[name] = content
 			}
 		}
 		if len(archive) > 0 {

@@ -59,7 +59,7 @@ func (w *World) AddServices() error {
 		}
 		w.addPlatform(s, v)
 		if w.MakesArchives && (v.IsJava() || v.Previous != nil && v.Previous.IsJava()) {
-			s.Names, s.Volumes = s.Names[:1], append(slices.Clone(s.Volumes), archiveVolume)
+			s.Names, s.Volumes = s.Names[:1], append(slices.Clone(s.Volumes), supervisor.ArchiveVolume)
 		}
 		if err := w.Programs.Add(s); err != nil {
 			return err
