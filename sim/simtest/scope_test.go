@@ -61,7 +61,7 @@ func TestPackageTimeFollowsVirtualTime(t *testing.T) {
 	if o.key() != "" || len(o.Gaps) > 0 || !isComplete {
 		t.Errorf("failures %v, gaps %v", o.fails, o.Gaps)
 	}
-	if allocs := testing.AllocsPerRun(10, func() { time.Now() }); allocs > 0 {
+	if allocs := testing.AllocsPerRun(10, func() { _ = time.Now() }); allocs > 0 {
 		t.Errorf("time.Now allocates %v times", allocs)
 	}
 }

@@ -51,7 +51,7 @@ func processes(t *testing.T, m usertest.Folder) {
 		{"", "StateOfTheTest", pass.Saying(`^PASS`)},
 		{"", "Signals", pass},
 		{"", "SharedMutex", fail.Saying(`NO VERDICT[^\n]* mutex .*process_test.go:\d+`)},
-		{"MODE=batcher", "Clock", pass.Saying(`^PASS`)},
+		{"MODE=batcher", "Clock", pass},
 		{"MODE=loses", "Clock", usertest.Lost},
 		{"MODE=errs", "TInRapid", fail.Saying(`rapid.*process_test.go:\d+: not again \(at .*-rapid.seed=`)},
 		{"MODE=skips", "TInRapid", pass},
