@@ -150,6 +150,9 @@ func (l *lifecycle) register() {
 			l.b.onMayStop("the broker was not registered yet")
 			return
 		}
+		if code == kerr.PolicyViolation.Code && l.b.haltUnlessAdmitted() { // if its metadata lag, it finds the reason at a retry
+			return
+		}
 		if !l.registered {
 			l.lastError = cmp.Or(err, xkerr.ErrorForCode(code))
 			l.logDuplicateID(code)
@@ -161,6 +164,18 @@ func (l *lifecycle) register() {
 		l.b.assignments.send() // those that waited for a broker epoch
 		l.after(0)
 	})
+}
+
+// haltUnlessAdmitted ends the node if Config.Admit refuses it, and reports whether it did.
+func (b *Broker) haltUnlessAdmitted() bool {
+	if b.cfg.Admit == nil {
+		return false
+	}
+	err := b.cfg.Admit(b.image, b.cfg.Marks)
+	if err != nil {
+		b.halt(err)
+	}
+	return err != nil
 }
 
 // awaitEpoch delays a shutdown until the response to the registration arrives, and returns
@@ -244,7 +259,7 @@ func (l *lifecycle) registration() *kmsg.BrokerRegistrationRequest {
 		listener.Name, listener.Host, listener.Port, listener.SecurityProtocol = at.Name, host, uint16(port), at.protocolID()
 		req.Listeners = append(req.Listeners, listener)
 	}
-	for _, f := range l.b.features {
+	for _, f := range slices.Concat(l.b.features, l.b.cfg.Marks) {
 		feature := kmsg.NewBrokerRegistrationRequestFeature()
 		feature.Name, feature.MinSupportedVersion, feature.MaxSupportedVersion = f.Name, f.Min, f.Max
 		req.Features = append(req.Features, feature)
@@ -304,6 +319,9 @@ func (l *lifecycle) onHeartbeat(r *kmsg.BrokerHeartbeatResponse) {
 	switch l.state {
 	case Starting:
 		if r.IsCaughtUp {
+			if l.b.haltUnlessAdmitted() { // the controller may be Kafka's, which admits any marks
+				return
+			}
 			l.state = Recovery
 			l.b.onCaughtUp()
 		}

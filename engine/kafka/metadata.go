@@ -36,6 +36,9 @@ func (b *Broker) onImage(old, new *image.Image, delta image.Delta) {
 	if b.image = new; delta.ACLs || old.Offset() == 0 {
 		b.updateAuthorizer(new)
 	}
+	if b.cfg.ControllerOnly && b.node.IsRegisteredIn(new) && !b.node.IsRegisteredIn(old) && b.haltUnlessAdmitted() {
+		return
+	}
 	if delta.ClientQuotas || old.Offset() == 0 {
 		b.quotas.set(new.ClientQuotas())
 	}

@@ -7,6 +7,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
+	"fmt"
 	"log/slog"
 	"maps"
 	"net/http"
@@ -176,5 +177,57 @@ func TestAdvertiseIsAHost(t *testing.T) {
 	}
 	if addr := start(t, serve.Config{Advertise: "[::1]"}).Addrs()[0]; !strings.HasPrefix(addr, "[::1]:") {
 		t.Errorf("the address is %s", addr)
+	}
+}
+
+// The disk of a new node records nothing, so only the cluster knows how its data is protected.
+func TestANewDiskDoesNotOpenAProtectedCluster(t *testing.T) {
+	t.Parallel()
+	const id, secret = "AAAAAAAAAAAAAAAAAAAAAQ", "0123456789abcdef0123456789abcdef"
+	node := func(role, controllers string, set ...string) serve.Config {
+		own := properties(t, strings.NewReplacer("DIR", t.TempDir(), "CONTROLLERS", controllers).Replace(stock[role])+strings.Join(set, "\n"))
+		return serve.Config{ClusterID: id, Secret: secret, Own: own, Settings: quick}
+	}
+	first := node("controller", "")
+	first.SuperUsers = []string{"alice"}
+	controllers := start(t, first).Addrs()[0]
+	broker := func(users []serve.User, superUsers []string, set ...string) serve.Config {
+		cfg := node("broker", controllers, append(set, "listeners=PLAINTEXT://127.0.0.1:0,NODES://127.0.0.1:0", "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,NODES:SSL,CONTROLLER:SSL")...)
+		cfg.Users, cfg.SuperUsers = users, superUsers
+		return cfg
+	}
+	users := []serve.User{{Name: "alice", Password: "a"}}
+	stop(t, start(t, broker(users, first.SuperUsers)))
+
+	const both = "off with: --set sasl.enabled.mechanisms= --set authorizer.class.name="
+	refusesToStart(t, broker(nil, nil), both)
+	refusesToStart(t, broker(nil, nil), both) // the refused start has not replaced the registration
+	refusesToStart(t, broker(users, nil, "node.id=3"), "off with: --set authorizer.class.name=")
+
+	stop(t, start(t, broker(nil, nil, "sasl.enabled.mechanisms=", "authorizer.class.name=")))
+	stop(t, start(t, broker(nil, nil)))
+}
+
+// A controller authorizes the requests that brokers forward.
+func TestAControllerWithANewDiskNeedsTheAuthorizer(t *testing.T) {
+	t.Parallel()
+	addrs := freeport.Addrs(t, 2)
+	node := func(id int, roles string) serve.Config {
+		listeners := "CONTROLLER://" + addrs[id-1]
+		if roles != "controller" {
+			listeners += ",PLAINTEXT://127.0.0.1:0"
+		}
+		return serve.Config{ClusterID: "AAAAAAAAAAAAAAAAAAAAAQ", Data: t.TempDir(), Own: map[string]string{"process.roles": roles, "node.id": fmt.Sprint(id),
+			"listeners": listeners, "controller.listener.names": "CONTROLLER", "controller.quorum.voters": "1@" + addrs[0] + ",2@" + addrs[1],
+			"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users": "User:ANONYMOUS"}}
+	}
+	controller := start(t, node(2, "controller"))
+	start(t, node(1, "broker,controller"))
+	controller.KillAll()
+
+	open := node(2, "controller")
+	delete(open.Own, "authorizer.class.name")
+	if err := start(t, open).Wait(2); err == nil || !strings.HasSuffix(err.Error(), "off with: --set authorizer.class.name=") {
+		t.Errorf("the controller ended with %v", err)
 	}
 }

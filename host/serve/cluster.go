@@ -2,6 +2,7 @@ package serve
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -13,6 +14,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/configs"
+	"trial/engine/kafka/control/image"
 	"trial/host"
 	"trial/internal/mutant"
 	"trial/net/tcpnet"
@@ -83,8 +85,12 @@ func Start(ctx context.Context, cfg Config) (_ *Cluster, err error) {
 	}
 	if err != nil {
 		c.abandon(ctx)
+		if refusal, ok := errors.AsType[*unprotectedError](err); ok { // the Config is wrong, so this is no ErrEnded
+			return nil, refusal
+		}
 		return nil, err
 	}
+	c.warnOfUnprotectedBrokers()
 	c.warnOfUnknownUsers()
 	c.warnIfBrokersLackCredential()
 	c.open(ctx)
@@ -134,10 +140,13 @@ func (c *Cluster) start(ctx context.Context) (err error) {
 }
 
 // boot starts the nodes of this process.
-func (c *Cluster) boot(ctx context.Context, bound [][]host.Listener, voters []kafka.Voter) error {
-	if err := c.checkProtection(); err != nil {
-		closeAll(bound)
-		return err
+func (c *Cluster) boot(ctx context.Context, bound [][]host.Listener, voters []kafka.Voter) (err error) {
+	marks := make([][]image.FeatureRange, len(c.nodes))
+	for k := range marks {
+		if marks[k], err = c.marks(&c.data.nodes[k]); err != nil {
+			closeAll(bound)
+			return err
+		}
 	}
 	for k, p := range c.nodes {
 		n := &c.data.nodes[k]
@@ -148,7 +157,7 @@ func (c *Cluster) boot(ctx context.Context, bound [][]host.Listener, voters []ka
 		c.addrs, c.links = append(c.addrs, links[0]), append(c.links, links)
 		kc := kafka.Config{
 			NodeID: n.id, ClusterID: c.data.clusterID, Voters: voters, Settings: c.settings(n), LogDirs: n.dirs[:n.parts],
-			FirstRelease: n.used, Setup: c.cfg.declared.Setup,
+			FirstRelease: n.used, Setup: c.cfg.declared.Setup, Marks: marks[k], Admit: admit,
 		}
 		if p.broker {
 			kc.Setup.Quotas = nil // provide sets them after the topics, which must not count for controller_mutation_rate

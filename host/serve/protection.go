@@ -12,10 +12,12 @@ import (
 	"trial/host/internal/oauth"
 	"trial/internal/atomicfile"
 	"trial/internal/record"
+	"trial/internal/xslices"
 )
 
-// Security comes from flags and configs, which the data doesn't store. So each log directory records how it was protected, and a
-// start that has lost a protection is refused.
+// Security comes from flags and configs, which the data doesn't store. So each broker registers with its protections, and the
+// cluster refuses a node that lacks one of them, whatever is on its disk. Each log directory has a copy, so that a restart is refused
+// before it opens a port or changes the data.
 
 // protectionFile has the names of the protections of the last start, one on each line.
 const protectionFile = ".protection"
@@ -34,7 +36,74 @@ var (
 	bySignedTokens = protection{"signed-tokens", "signed OAuth tokens", "their JWKS", "sasl.oauthbearer.jwks.endpoint.url", ""}
 	byTLS          = protection{"tls", "TLS", "--tls or an SSL listener", "ssl.enabled.protocols", ""}
 	byAuthorizer   = protection{"authorizer", "an authorizer", "--acl, --super-user or " + authorizerClass, authorizerClass, ""}
+
+	allProtections = []protection{bySASL, byCertificates, bySignedTokens, byTLS, byAuthorizer}
 )
+
+// A registration has one mark for each protection: a feature with this prefix, whose highest version is one of the states.
+const markPrefix = "trial.protection."
+
+// The states of a protection. The metadata log stores their values.
+const (
+	unmarked int16 = iota - 1 // by Apache Kafka or an earlier release
+	missing
+	missingAgain // at the last start with this disk, too
+	waived       // turned off on purpose, replaced by another, or needless in the node's role
+	enabled
+)
+
+func (p protection) stateIn(marks []image.FeatureRange) int16 {
+	if i := slices.IndexFunc(marks, func(f image.FeatureRange) bool { return f.Name == markPrefix+p.name }); i >= 0 {
+		return marks[i].Max
+	}
+	return unmarked
+}
+
+// unprotectedError refuses a node that lacks protections of a broker.
+type unprotectedError struct {
+	broker int32
+	lacks  []protection
+}
+
+func (e *unprotectedError) Error() string {
+	var what, keep, off []string
+	for _, p := range e.lacks {
+		what, keep, off = append(what, p.what), append(keep, p.keep), append(off, "--set "+p.offName+"="+p.offValue)
+	}
+	return fmt.Sprintf("broker %d protected this cluster's data with %s, and this node would serve it without. Start it with %s, "+
+		"or turn that protection off with: %s", e.broker, strings.Join(what, " and "), strings.Join(keep, "; "), strings.Join(off, " "))
+}
+
+// checkAgainst returns an error if a node's marks lack a protection that a broker has.
+func checkAgainst(broker int32, has func(protection) bool, marks []image.FeatureRange) error {
+	lacks := xslices.Filter(allProtections, func(p protection) bool {
+		state := p.stateIn(marks)
+		return (state == missing || state == missingAgain) && has(p)
+	})
+	if len(lacks) == 0 {
+		return nil
+	}
+	return &unprotectedError{broker, lacks}
+}
+
+// admit is kafka.Config.Admit. It compares a node with all registered brokers, including its own last start.
+func admit(cluster *image.Image, marks []image.FeatureRange) error {
+	for _, b := range cluster.Brokers() {
+		has := func(p protection) bool {
+			switch state := p.stateIn(b.Features); {
+			case state != unmarked:
+				return state == enabled
+			case p == byAuthorizer: // ACLs outlast an authorizer that was turned off
+				return len(cluster.ACLs()) > 0 && p.stateIn(marks) != missingAgain
+			}
+			return slices.Contains(protectionsOf(b.Endpoints), p.name)
+		}
+		if err := checkAgainst(b.ID, has, marks); err != nil {
+			return err
+		}
+	}
+	return nil
+}
 
 // protections returns those that this start has, and those that it lacks. One kind of login may replace another, so the
 // replaced one is in neither list.
@@ -62,24 +131,34 @@ func (c *Cluster) protections() (has []string, lacks []protection) {
 	return has, lacks
 }
 
-// checkProtection refuses a start that would open protected data, unless the configs ask for that.
-func (c *Cluster) checkProtection() error {
-	_, lacks := c.protections()
-	for _, n := range c.data.nodes {
-		had := n.recordedProtections()
-		var what, keep, off []string
-		for _, p := range lacks {
-			value, isSet := c.cfg.Settings[p.offName]
-			if slices.Contains(had, p.name) && (!isSet || strings.TrimSpace(value) != p.offValue) {
-				what, keep, off = append(what, p.what), append(keep, p.keep), append(off, "--set "+p.offName+"="+p.offValue)
-			}
+// marks returns the marks of a node. It refuses a start that lacks a protection which the node's disk has recorded.
+func (c *Cluster) marks(n *node) (marks []image.FeatureRange, err error) {
+	has, lacks := c.protections()
+	had, isRecorded := n.recordedProtections()
+	for _, p := range allProtections {
+		state := missing
+		switch value, isSet := c.cfg.Settings[p.offName]; {
+		case slices.Contains(has, p.name):
+			state = enabled
+		case !slices.Contains(lacks, p), isSet && strings.TrimSpace(value) == p.offValue, !c.nodes[0].broker && p != byAuthorizer:
+			state = waived
+		case isRecorded:
+			state = missingAgain
 		}
-		if len(what) > 0 {
-			return fmt.Errorf("the data of broker %d was protected by %s, and this start would serve it without. Start as before (with %s), "+
-				"or turn that protection off with: %s", n.id, strings.Join(what, " and "), strings.Join(keep, "; "), strings.Join(off, " "))
+		marks = append(marks, image.FeatureRange{Name: markPrefix + p.name, Max: state})
+	}
+	return marks, checkAgainst(n.id, func(p protection) bool { return slices.Contains(had, p.name) }, marks)
+}
+
+// warnOfUnprotectedBrokers names the brokers that registered before the cluster got a protection. They keep running, because
+// security is turned on by a rolling restart.
+func (c *Cluster) warnOfUnprotectedBrokers() {
+	cluster := c.newestImage()
+	for _, b := range cluster.Brokers() {
+		if e, ok := errors.AsType[*unprotectedError](admit(cluster, b.Features)); ok && b.Active() {
+			c.cfg.log().Warn(fmt.Sprintf("broker %d serves this cluster's data without %s: restart it with %s", b.ID, e.lacks[0].what, e.lacks[0].keep))
 		}
 	}
-	return nil
 }
 
 // recordProtection writes protectionFile. A node needs it in only one directory, because the disks of the others may have failed.
@@ -108,41 +187,33 @@ func (c *Cluster) recordProtection() error {
 }
 
 // recordedProtections returns the names of the protections of a node's last start.
-func (n *node) recordedProtections() (names []string) {
-	isRecorded := false
+func (n *node) recordedProtections() (names []string, isRecorded bool) {
 	for _, dir := range n.dirs {
 		text, err := os.ReadFile(filepath.Join(dir, protectionFile))
 		names, isRecorded = append(names, strings.Fields(string(text))...), isRecorded || err == nil
 	}
 	if isRecorded {
-		return names
+		return names, true
 	}
 	for _, dir := range n.dirs { // of Apache Kafka or an earlier release
 		_ = eachMetadataFile(filepath.Join(dir, metadataLog), func(log []byte) { // the broker reports a log that it can't read
 			names = append(names, protectionsIn(log, n.id)...)
 		})
 	}
-	return names
+	return names, false
 }
 
 // protectionsIn returns the protections that a file of the metadata log shows: the listeners with which a broker has registered,
 // and the authorizer without which no ACL can be created.
 func protectionsIn(log []byte, id int32) (names []string) {
-	const ssl, saslPlaintext, saslSSL = 1, 2, 3 // Kafka's SecurityProtocol
 	visit := func(r record.Record) error {
 		decoded, _ := image.Decode(r.Value) // the broker reports damaged records
 		switch m := decoded.(type) {
 		case *image.AccessControlEntry:
 			names = append(names, byAuthorizer.name)
 		case *image.RegisterBroker:
-			for _, e := range m.Endpoints {
-				isForClients := m.BrokerID == id && e.Name != nodesListener
-				if isForClients && (e.Protocol == saslPlaintext || e.Protocol == saslSSL) {
-					names = append(names, bySASL.name)
-				}
-				if isForClients && (e.Protocol == ssl || e.Protocol == saslSSL) {
-					names = append(names, byTLS.name)
-				}
+			if m.BrokerID == id {
+				names = append(names, protectionsOf(m.Endpoints)...)
 			}
 		}
 		return nil
@@ -150,6 +221,20 @@ func protectionsIn(log []byte, id int32) (names []string) {
 	for b, rest, err := record.Next(log); err == nil && b.Check() == nil; b, rest, err = record.Next(rest) {
 		if !b.Control() {
 			_ = b.Each(visit)
+		}
+	}
+	return names
+}
+
+// protectionsOf returns the protections that the listeners of a registration show.
+func protectionsOf(endpoints []image.Endpoint) (names []string) {
+	const ssl, saslPlaintext, saslSSL = 1, 2, 3 // Kafka's SecurityProtocol
+	for _, e := range endpoints {
+		if e.Name != nodesListener && (e.Protocol == saslPlaintext || e.Protocol == saslSSL) {
+			names = append(names, bySASL.name)
+		}
+		if e.Name != nodesListener && (e.Protocol == ssl || e.Protocol == saslSSL) {
+			names = append(names, byTLS.name)
 		}
 	}
 	return names

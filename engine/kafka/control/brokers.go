@@ -78,6 +78,8 @@ func (c *controller) checkRegistration(req *kmsg.BrokerRegistrationRequest, old 
 	switch {
 	case req.ClusterID != c.cfg.ClusterID:
 		return kerr.InconsistentClusterID.Code
+	case c.cfg.Admit != nil && c.cfg.Admit(c.workingImage, registrationRecord(req).Features) != nil:
+		return kerr.PolicyViolation.Code
 	case old != nil && old.Incarnation != req.IncarnationID && (!old.InControlledShutdown || c.cfg.KeepsSessionAfterShutdown) &&
 		c.sess.valid(req.BrokerID, c.h.Now(), c.cfg.SessionTimeout):
 		return kerr.DuplicateBrokerRegistration.Code

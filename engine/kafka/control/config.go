@@ -45,6 +45,8 @@ type Config struct {
 	Settings map[string]string
 	// ChooseID may replace the random id of a new topic. It may be nil.
 	ChooseID func(topic string, drawn [16]byte) [16]byte
+	// Admit returns why a broker with these features may not register. It may be nil.
+	Admit func(cluster *image.Image, features []image.FeatureRange) error
 	// UnlistedConfigs are configs that responses list only where they are set, like internal ones.
 	UnlistedConfigs []string
 	// Features are the levels that the first controller of a new cluster finalizes.

@@ -39,11 +39,17 @@ func (r *registrar) start(n *Node) {
 	r.retry.Class, r.retry.Fire = timers.ControllerRegistration, r.registerIfNeeded
 	n.OnImage(func(old, im *image.Image, _ image.Delta) {
 		// Another process may have registered with this node id, or an administrator may have removed the registration.
-		if own := im.Controller(n.cfg.NodeID); own != old.Controller(n.cfg.NodeID) {
-			r.registered = own != nil && own.IncarnationID == r.incarnation
+		if im.Controller(n.cfg.NodeID) != old.Controller(n.cfg.NodeID) {
+			r.registered = n.IsRegisteredIn(im)
 		}
 		r.registerIfNeeded()
 	})
+}
+
+// IsRegisteredIn reports whether the metadata include this process's registration as a controller.
+func (n *Node) IsRegisteredIn(im *image.Image) bool {
+	own := im.Controller(n.cfg.NodeID)
+	return own != nil && own.IncarnationID == n.reg.incarnation
 }
 
 // registerIfNeeded sends the registration if it is needed and possible.
