@@ -41,7 +41,7 @@ func (m *Machine) noteEnding(status supervisor.Status) {
 		}
 	}
 	cause := e.Cause()
-	cause.Message, cause.Shown = m.w.Secrets.Text(cause.Message), m.w.Secrets.Text(cause.Shown)
+	cause.Message, cause.Shown = m.w.Hide(cause.Message), m.w.Hide(cause.Shown)
 	m.w.Endings = append(m.w.Endings, exits.Exit{At: e.At, Service: m.Service.Name, Machine: m.name, Stopping: m.stopping, Clean: !e.Failed, Cause: cause,
 		LastWords: exits.LastWords(printed)})
 }

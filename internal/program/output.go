@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"trial/internal/escape"
+	"trial/internal/secret"
 )
 
 // Line is a line of a program's output, or a note about its machine.
@@ -39,6 +40,8 @@ type outputState struct {
 	mu      sync.Mutex // for changes of World.Output, which Lines reads from other goroutines
 	bytes   int        // in World.Output
 	periods map[string]*printing
+	// searchedFiles counts the ReadFiles whose secrets are in World.Secrets.
+	searchedFiles int
 }
 
 // printing is what a machine has printed since a time.
@@ -66,11 +69,22 @@ func (w *World) Lines() []Line {
 	return slices.Clone(w.Output)
 }
 
+// Hide returns a text without Secrets, and without those in the files that the programs have read so far.
+func (w *World) Hide(text string) string {
+	for _, file := range w.ReadFiles()[w.output.searchedFiles:] {
+		if found := secret.InFile(file); len(found) > 0 {
+			w.Secrets = w.Secrets.With(found)
+		}
+		w.output.searchedFiles++
+	}
+	return w.Secrets.Text(text)
+}
+
 func (w *World) addLine(l Line) {
 	if l.Stream != 0 && !w.countOutput(l.At, l.Machine, l.Text) {
 		return
 	}
-	l.Text = w.Secrets.Text(escape.WithoutColours(l.Text)) // reports quote these lines; promises and moments get the original
+	l.Text = w.Hide(escape.WithoutColours(l.Text)) // reports quote these lines; promises and moments get the original
 	if w.host != nil {
 		w.host.OnLine(l)
 		return

@@ -9,7 +9,7 @@ import (
 	"trial/internal/escape"
 )
 
-// Redaction hides a set of secrets. The zero value hides nothing.
+// Redaction hides a set of secrets. Its methods for texts also hide whatever has the shape of a credential.
 type Redaction []hidden
 
 // hidden is one spelling of a secret.
@@ -77,11 +77,11 @@ func (h hidden) mark() string { return markStart + h.label + "]" }
 // Text returns a text without secrets.
 func (r Redaction) Text(text string) string {
 	if len(r) == 0 {
-		return text
+		return hideShapes(text)
 	}
 	var b strings.Builder
 	r.split(text, func(s string) { b.WriteString(s) }, func(h hidden) { b.WriteString(h.mark()) })
-	return r.cutOff(b.String())
+	return hideShapes(r.cutOff(b.String()))
 }
 
 // cutOff hides the beginning of a secret where a report has shortened a text with three dots.

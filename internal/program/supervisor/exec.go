@@ -110,7 +110,7 @@ func (t *thread) loadFile(f program, args, env uint64) int64 {
 	in := f.inode
 	switch {
 	case in.data == nil:
-		t.s.read[in.host] = true
+		t.s.markRead(in.host)
 		return t.loadProgram(cmp.Or(f.host, in.host), args, env)
 	case in.links > 0:
 		return t.loadProgram(in.data.path(), args, env)

@@ -256,7 +256,7 @@ func (t *thread) own(in *inode, empty bool) unix.Errno {
 		}
 		t.reserve(in, in.hostSize)
 		data.copyFrom(in.host)
-		m.s.read[in.host] = true
+		m.s.markRead(in.host)
 	}
 	in.data, in.text, in.plain, in.counts = data, nil, false, true
 	m.space.count(in, true)

@@ -83,7 +83,7 @@ func (t *thread) moveProgram() (moved func(uint64) uint64) {
 		if _, file, ok := strings.Cut(line, " /"); ok && !strings.HasPrefix(file, "memfd:") {
 			file = "/" + strings.TrimSpace(file)
 			t.s.lookAt(file)
-			t.s.read[file] = true
+			t.s.markRead(file)
 		}
 		moveTo := func(at uint64) {
 			t.must("mremap", t.syscall(unix.SYS_MREMAP, from, to-from, to-from, unix.MREMAP_MAYMOVE|unix.MREMAP_FIXED, at))

@@ -121,7 +121,7 @@ func (t *thread) open(a at, flags, mode uint64) int64 {
 	case flags&unix.O_PATH != 0:
 		return t.openInode(f, flags)
 	case f.plain && in.isRegular() && !in.denies(t, unix.R_OK) && flags&^plainFlags == 0 && path.IsAbs(a.name) && t.s.hostAllows(in.host, unix.R_OK):
-		t.s.read[in.host] = true
+		t.s.markRead(in.host)
 		t.install(next, t.p.m.newDiskFile(f, flags))
 		return native // that saves a stop for each class and module that a program loads
 	}
@@ -163,7 +163,7 @@ func (t *thread) openExisting(f found, flags uint64) int64 {
 		return fail(no)
 	}
 	if in.isRegular() && in.data == nil && in.host != "" {
-		t.s.read[in.host] = true
+		t.s.markRead(in.host)
 	}
 	return t.openInode(f, flags)
 }

@@ -104,7 +104,7 @@ func (m *Machine) launch(c Command) (launch, error) {
 	if !m.hasRoot() {
 		file, real, err := m.s.spawn(c)
 		if err == nil {
-			m.s.read[file] = true
+			m.s.markRead(file)
 		}
 		return launch{real: real, name: path.Base(file), exe: file}, err
 	}

@@ -73,10 +73,11 @@ type Supervisor struct {
 	unpin    func()
 	err      error
 
-	hash  uint64
-	read  map[string]bool // regular files of the host that programs have opened
-	looks map[string]hostLook
-	notes notes
+	hash     uint64
+	read     map[string]bool // regular files of the host that programs have opened
+	readList []string        // the keys of read; see ReadFiles
+	looks    map[string]hostLook
+	notes    notes
 }
 
 // New returns a supervisor without machines. It locks the goroutine to its thread for good, because the kernel knows a
@@ -161,11 +162,18 @@ func (s *Supervisor) Hash() uint64 { return s.hash }
 
 // HostFiles returns the regular files of the host that programs have opened or executed.
 func (s *Supervisor) HostFiles() []string {
-	return slices.DeleteFunc(s.ReadFiles(), s.isInImage)
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.read)), s.isInImage)
 }
 
-// ReadFiles returns the host files that programs have read. Unlike HostFiles, it includes those of container images.
-func (s *Supervisor) ReadFiles() []string { return slices.Sorted(maps.Keys(s.read)) }
+// ReadFiles returns the host files that programs have read, in the order of their first use. Unlike HostFiles, it includes those of
+// container images. The caller must not change the list.
+func (s *Supervisor) ReadFiles() []string { return slices.Clip(s.readList) }
+
+func (s *Supervisor) markRead(file string) {
+	if !s.read[file] {
+		s.read[file], s.readList = true, append(s.readList, file)
+	}
+}
 
 // failure unwinds the stack of a handler when the run cannot continue.
 type failure struct{ err error }

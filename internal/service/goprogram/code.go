@@ -54,7 +54,7 @@ func Explain(p Holder, failure *promise.Failure, saw *promise.Witness, crashes [
 	} else if h.service.Code == nil {
 		return ""
 	}
-	run := blame.Run{Events: h.world.CodeEvents(), Machines: map[string]blame.Machine{}, Crashes: crashes, Now: h.world.Now(), Hide: h.world.Secrets.Text}
+	run := blame.Run{Events: h.world.CodeEvents(), Machines: map[string]blame.Machine{}, Crashes: crashes, Now: h.world.Now(), Hide: h.world.Hide}
 	machines := map[string]*program.Machine{}
 	for _, m := range h.service.Machines() {
 		machines[m.Name()], run.Machines[m.Name()] = m, blame.MachineOf(m, saw.Tap)

@@ -93,7 +93,7 @@ func (s *Search) retime() {
 		if len(attempts) == 0 || s.HasEnded() {
 			break
 		}
-		phase := fmt.Sprintf("%s again with other timings, pass %d of %d", phrase.Count(len(attempts), "situation"), i+1, len(shifts))
+		phase := fmt.Sprintf("rerunning %s with shifted fault times (%d of %d)", phrase.Count(len(attempts), "scenario"), i+1, len(shifts))
 		s.Observer.Doing(phase)
 		s.each(s.ctx, xslices.Map(attempts, func(a Attempt) Attempt { return a.shifted(by) }), func(o *Outcome) {
 			s.Observer.Doing(phase)

@@ -113,12 +113,10 @@ func (r *Report) writeTo(dir string, o *Run) (err error) {
 
 // safeContent returns the content of a file without secrets.
 func (r *Report) safeContent(name string, content []byte) ([]byte, error) {
-	switch secrets := r.spec.Redaction; {
-	case len(secrets) == 0:
-		return content, nil
-	case name == timelineFile:
+	switch secrets := r.spec.Redaction; name {
+	case timelineFile:
 		return page.EditTimeline(content, secrets.JSON)
-	case name == recordFile:
+	case recordFile:
 		return secrets.JSON(content), nil
 	}
 	return []byte(r.spec.Hide(string(content))), nil

@@ -12,7 +12,7 @@ import (
 // watchReactions shows the observer of the run what the services on trial do.
 func (r *run) watchReactions() {
 	r.observer.IDs = spec.GeneratedID
-	r.observer.HasSecret = func(text string) bool { return r.w.Spec.Hide(text) != text }
+	r.observer.HasSecret = func(text string) bool { return r.w.Programs.Hide(text) != text }
 	see := func(m *program.Machine, x service.Reaction) {
 		if !m.Service.Dependency {
 			x.Service, x.Machine, x.At = m.Service.Name, m.Name(), clock.Duration(r.w.Now())

@@ -83,7 +83,7 @@ func (w *World) blameStop(f *ruling.Failure) []ruling.Finding {
 }
 
 func (w *World) failedRun() *blame.Run {
-	r := &blame.Run{Events: w.Programs.CodeEvents(), Steps: w.Programs.CodeSteps(), Machines: map[string]blame.Machine{}, Crashes: w.Crashes(), Now: w.Now(), Hide: w.Spec.Hide}
+	r := &blame.Run{Events: w.Programs.CodeEvents(), Steps: w.Programs.CodeSteps(), Machines: map[string]blame.Machine{}, Crashes: w.Crashes(), Now: w.Now(), Hide: w.Programs.Hide}
 	if len(w.begins) > 1 {
 		r.CalmFrom, r.CalmTo = w.begins[0], w.begins[1]
 	}

@@ -37,7 +37,7 @@ func refusalsBefore(f *ruling.Failure, all []supervisor.Refusal) []supervisor.Re
 
 // inform gives a check what its story needs to know about the machines.
 func (w *World) inform(b *promise.Check) {
-	b.Dependencies, b.KeepsIn, b.Crashes, b.Printed, b.Wrote, b.Hide = w.dependencies, w.keepsIn, w.Crashes(), w.printedBy, w.wrote, w.Spec.Hide
+	b.Dependencies, b.KeepsIn, b.Crashes, b.Printed, b.Wrote, b.Hide = w.dependencies, w.keepsIn, w.Crashes(), w.printedBy, w.wrote, w.Programs.Hide
 	b.ThreadExit = func(machine string, printed time.Duration) time.Duration {
 		return w.Machine(machine).ThreadExit(printed)
 	}

@@ -48,7 +48,7 @@ func (w *World) RestartEvents(m *program.Machine) (events []promise.Event) {
 		return nil
 	}
 	during := xslices.Filter(w.printedBy(m.Name()), func(p promise.Printed) bool { return r.From <= p.At && p.At <= r.To })
-	printed := xslices.Map(during, func(p promise.Printed) string { return w.Spec.Hide(p.Text) })
+	printed := xslices.Map(during, func(p promise.Printed) string { return w.Programs.Hide(p.Text) })
 	output := strings.Join(printed, "\n")
 	for _, loss := range m.PowerLosses {
 		if loss.At < r.Since || loss.At > r.From {

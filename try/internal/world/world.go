@@ -157,7 +157,7 @@ func (w *World) Open(host Host) (err error) {
 		return err
 	}
 	w.publish()
-	w.Programs.OnOverdue, w.Programs.OnRefused = w.overdue, w.refused
+	w.Programs.OnOverdue, w.Programs.OnRefused, w.Programs.Secrets = w.overdue, w.refused, w.Spec.Redaction
 	w.client, err = w.Programs.AddNode(spec.ClientNode)
 	return err
 }
