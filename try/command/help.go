@@ -53,7 +53,7 @@ var tryFlagGroups = []flagGroup{
 	{"Fault scenarios and test duration", "situations list shard for corpus keep-going rounds seed jobs shrink-runs"},
 	{"Debug a failure (add these to its replay: command, or to --recorded FILE)", "debug confirm at on exec shell exec-timeout recorded"},
 	{"Results, CI and test frameworks", "artifacts keep-output json junit summary test test-command attached help"},
-	{"The simulation", "real-time date patience no-shortcuts verify cold"},
+	{"The simulation", "real-time date patience no-shortcuts real-paths verify cold"},
 }
 
 // ungroupedFlags is the title of the flags that no group has.

@@ -85,6 +85,7 @@ reports which record was lost, duplicated or stalled, and the events behind it.`
 	f.BoolVar(&t.RealTime, "real-time", false, "run the service as ordinary processes in real time, as on systems other than Linux; runs are then not exactly reproducible")
 	f.DurationVar(&t.Patience, "patience", tryPatience, "CPU time that a thread may use without making a system call")
 	f.BoolVar(&t.NoShortcuts, "no-shortcuts", false, "don't lengthen short waits or slow down busy loops to skip idle time; exact, but slower")
+	f.BoolVar(&t.RealPaths, "real-paths", false, "don't move the project and HOME to fixed paths; runs may then not replay in another checkout")
 	f.StringVar(&t.date, "date", "", "start `date` of the virtual clock (default 2026-01-01)")
 	f.StringVar(&t.artifacts, "artifacts", tryArtifacts, "`folder` for the HTML report, and for a failure's timeline and logs; \"\" for none")
 	f.BoolVar(&t.KeepOutput, "keep-output", false, "save the last run's logs in the --artifacts folder even after a pass")

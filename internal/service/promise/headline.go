@@ -23,7 +23,7 @@ func (b *Check) countHeadline(f *Failure, waiting Records) string {
 		} else if len(waiting) > 0 {
 			outcome = "processing stalled, and " + b.share(len(waiting), "is still waiting", "are still waiting") + fmt.Sprintf(" (%d more may be lost)", others)
 		}
-	case b.Kind == Within: // the deadline ends the run, so it cannot show whether they would come later
+	case b.Kind == Within && f.mayBeInProgress(): // the deadline ends the run, so it cannot show whether they would come later
 		outcome = b.share(len(b.violating), "missed the deadline", "missed the deadline")
 	case b.lacksPart():
 		outcome = b.share(len(b.violating), "lost some outputs", "lost some outputs")
@@ -37,6 +37,11 @@ func (b *Check) countHeadline(f *Failure, waiting Records) string {
 		separator = ". For example, "
 	}
 	return b.Title + ": " + outcome + separator + b.example(f) + b.hints()
+}
+
+// mayBeInProgress reports whether a service may still read the missing record, or hold it in memory.
+func (f *Failure) mayBeInProgress() bool {
+	return f.Loss == "" || f.Loss == causes.StillWaiting || f.Trail().Ended == 0 && (f.Loss == causes.CommittedEarly || f.Loss == causes.GivenUp || f.Loss == causes.LostInOutput)
 }
 
 // share returns "1 record" or "3 of 44 records", followed by the verb for that number.

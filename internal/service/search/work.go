@@ -47,6 +47,18 @@ func (s *Search) BudgetEnded() (untried int, ended bool) {
 	return untried, true
 }
 
+// NotRun returns the number of planned situations that a failure has kept from running. It is -1 if the failure came before they were
+// listed.
+func (s *Search) NotRun() int {
+	switch {
+	case !s.hasFailed() || len(s.Selection) == 0:
+		return 0
+	case !s.listed:
+		return -1
+	}
+	return max(s.planned-s.Situations.Coverage.Tried(), 0)
+}
+
 // WasInterrupted reports whether the search was ended from outside before its verdict was known.
 func (s *Search) WasInterrupted() bool { return s.isCutShort() && !s.isOutOfTime() }
 

@@ -96,5 +96,10 @@ func (s *Spec) instrumentGo(paths *supervisor.FixedPaths) {
 	}
 }
 
-// InstrumentForDebugger rebuilds the instrumented Go programs with real source paths, which services keep under --debug.
-func (s *Spec) InstrumentForDebugger() { s.instrumentGo(nil) }
+// UseRealPaths leaves the project and HOME where they are, and rebuilds the instrumented Go programs for that.
+func (s *Spec) UseRealPaths() {
+	if !s.RealPaths {
+		s.RealPaths = true
+		s.instrumentGo(nil)
+	}
+}

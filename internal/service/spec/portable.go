@@ -28,14 +28,14 @@ func RootOf(dir string) string {
 }
 
 // FixedPaths returns the paths at which programs see the project, the home directory, and the Go programs that Trial has built. It
-// returns nil if the project is inside a volume, because it would leave that volume.
+// returns nil after UseRealPaths, and if the project is inside a volume, because it would leave that volume.
 func (s *Spec) FixedPaths() *supervisor.FixedPaths {
 	root := s.Root()
 	paths := supervisor.NewFixedPaths(root)
 	isInVolume := func(dir string) bool {
 		return slices.ContainsFunc(s.releases(), func(v *Service) bool { return v.hasVolumeAround(dir) })
 	}
-	if paths == nil || isInVolume(root) {
+	if paths == nil || s.RealPaths || isInVolume(root) {
 		return nil
 	}
 	if home := os.Getenv("HOME"); !isInVolume(home + "/") {

@@ -69,6 +69,7 @@ type Spec struct {
 	outputs      []string          // see HideFromBuilds
 	locale       map[string]string // see UseLocale
 	variables    *variables
+	RealPaths    bool             `json:",omitzero"` // see UseRealPaths
 	Redaction    secret.Redaction `json:"-"`
 	LoadedEngine *plan.Engine     `json:"-"`
 	Kinds        []string

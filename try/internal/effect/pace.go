@@ -46,7 +46,7 @@ func (t *Tracker) assumedPace() (p promise.Pace) {
 		hasWrongIDs := len(f.unmatched) >= len(f.missing) && len(f.unmatched) == len(f.log.Effects)
 		return len(f.missing) > 0 && !hasWrongIDs && (f.needsEffects() || t.Measures || len(f.log.Effects) == 0)
 	}
-	if t.w.Round() > 0 || t.w.RealTime || !slices.ContainsFunc(t.flows, mayCome) {
+	if t.w.Round() > 0 || t.w.RealTime || t.w.Waiting.ShortFirstWait || !slices.ContainsFunc(t.flows, mayCome) {
 		return p
 	}
 	return promise.Pace{Effects: max(promise.LongestPace, t.Outage.Allowed/2)}

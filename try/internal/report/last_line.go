@@ -24,10 +24,27 @@ func (r *Report) resultText(isShort bool) string {
 	if r.hasFailedRun() && !r.KeptGoing {
 		parts = []string{r.originText()}
 	}
+	if r.NotRun != 0 {
+		parts = append(parts, r.notRunText())
+	}
 	if *r.took > 0 || r.Verdict == Interrupted { // the reports of older shards have no time
 		parts = append(parts, fmt.Sprint("took ", r.took.Round(precision)))
 	}
 	return r.verdictWords() + "; " + strings.Join(parts, ", ")
+}
+
+// notRunText says that a failure has ended the trial early, so that nobody takes it for the only one.
+func (r *Report) notRunText() string {
+	text := "the other fault scenarios not run"
+	if r.NotRun > 0 {
+		text = fmt.Sprintf("%d of %s not run", r.NotRun, phrase.Count(r.NotRun+r.Situations.Tried(), "fault scenario"))
+	} else if len(r.Faults) == 0 { // all start from the fault-free run, so --keep-going doesn't help
+		return "no fault scenario run"
+	}
+	if r.KeptGoing {
+		return text
+	}
+	return text + " (--keep-going runs them)"
 }
 
 // incomplete returns the words that follow a pass with coverage gaps, or "".

@@ -35,6 +35,8 @@ type Memory struct {
 	Part        *Part `json:"part,omitempty"`
 	// Untried counts the planned situations that the budget has left out.
 	Untried int `json:"untried,omitempty"`
+	// NotRun counts those that a failure has kept from running. It is -1 if the failure came before they were listed.
+	NotRun int `json:"notRun,omitempty"`
 	// Strict says that the trial fails only because of its warnings or shortfalls.
 	Strict bool `json:"strict,omitempty"`
 }

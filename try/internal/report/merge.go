@@ -95,6 +95,11 @@ func (r *Report) mergeSituations(s *Report) {
 
 func (r *Report) mergeMemory(s *Report) {
 	r.Kept, r.Reused, r.Untried, r.BudgetEnded = append(r.Kept, s.Kept...), r.Reused+s.Reused, r.Untried+s.Untried, r.BudgetEnded || s.BudgetEnded
+	if r.NotRun < 0 || s.NotRun < 0 {
+		r.NotRun = -1
+	} else {
+		r.NotRun += s.NotRun
+	}
 	var offers baseline.Offer
 	_, _ = yamlfile.Decode(s.Part.Values.Offers, &offers) // without them, the shard's own commands stay
 	r.entries, r.OfferGap = append(r.entries, offers.All...), cmp.Or(r.OfferGap, offers.Gap)

@@ -48,12 +48,14 @@ const (
 type aids int
 
 const (
-	agents    aids = 1 << iota // they watch the code
-	shortcuts                  // see program.AllShortcuts
+	agents        aids = 1 << iota // they watch the code
+	shortcuts                      // see program.AllShortcuts
+	fixedPaths                     // see supervisor.FixedPaths
+	longFirstWait                  // see world.Waiting.ShortFirstWait
 )
 
 func (a attempt) waits() world.Waiting {
-	w := world.Waiting{Limit: a.Limit}
+	w := world.Waiting{Limit: a.Limit, ShortFirstWait: a.without&longFirstWait != 0}
 	if a.Hasty && a.Purpose == search.Shrinking {
 		w.Haste = world.HasteAlways
 	} else if a.Hasty {

@@ -84,6 +84,7 @@ func (x *executor) play() {
 func (x *executor) tellWork() {
 	s, rep := x.search, x.rep
 	rep.Untried, rep.BudgetEnded = s.BudgetEnded()
+	rep.NotRun = s.NotRun()
 	facts := s.Facts()
 	for _, text := range facts.Undone {
 		if rep.BudgetEnded {

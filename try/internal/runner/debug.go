@@ -48,7 +48,7 @@ func Debug(ctx context.Context, s *spec.Spec, o Options, d debugger.Options, fou
 		a = attempt{Attempt: search.Attempt{Seed: last.Seed, Schedule: last.Schedule[:last.Rounds], Length: last.attempt.Length}}
 	}
 	t.o.Artifacts, t.o.Recorded = "", "" // the files of the failure stay, and the hash will differ
-	s.InstrumentForDebugger()
+	t.spec.UseRealPaths()                // a debugger's client knows the sources only by those
 	finder := debugger.Finder{}
 	a.debugger = finder
 	plain := t.onValidDay(ctx, func() outcome {

@@ -134,6 +134,10 @@ func probeOf(ctx context.Context, s *spec.Spec, o Options) (probed, error) {
 	p, out := observe(ctx, t, attempt{Attempt: search.Attempt{Seed: 1}}, (*run).probe)
 	if !out.Failed() {
 		return p, nil
+	} else if t.movesPaths() { // if the paths are to blame, the trial will say so
+		if again, out := observe(ctx, t, attempt{Attempt: search.Attempt{Seed: 1}, without: agents | fixedPaths}, (*run).probe); !out.Failed() {
+			return again, nil
+		}
 	}
 	end := t.newReport().EndingOf(&out.Run)
 	return p, errors.New(strings.Join(append([]string{end.Headline + end.Details}, end.Output...), "\n"))

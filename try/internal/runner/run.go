@@ -119,7 +119,7 @@ func (t *trial) executeFrom(ctx context.Context, a attempt, snapshot *warmState)
 func (t *trial) newRun(ctx context.Context, a attempt) *run {
 	c := world.Config{Spec: t.spec.Shaped(a.Schedule.Shape()), Seed: a.Seed, Epoch: t.epoch, RealTime: t.o.RealTime, Waiting: a.waits(), Patience: t.o.Patience, Hidden: t.hidden,
 		Archives: t.archives, MakesArchives: a.Purpose == archiving, Recorded: t.isRecorded(a), Detour: a.detour, Trace: a.trace, Debugger: a.debugger,
-		NoShortcuts: a.without&shortcuts != 0 || t.o.NoShortcuts, Unwatched: a.without&agents != 0 || t.unwatched}
+		NoShortcuts: a.without&shortcuts != 0 || t.o.NoShortcuts, Unwatched: a.without&agents != 0 || t.unwatched, RealPaths: a.without&fixedPaths != 0}
 	r := &run{w: world.New(ctx, c), trial: t, a: a}
 	r.w.NoDeadline = a.Length == search.BriefRounds && a.Schedule.Shape().LiftsDeadline() // a shape also applies to the first records
 	if len(t.o.Mistakes.Accepted()) > 0 || a.Surveys || a.Seeks != nil {

@@ -34,6 +34,7 @@ type Options struct {
 	Jobs       int
 	Verify     bool
 	Cold       bool // no run starts from a copy
+	RealPaths  bool // see spec.Spec.UseRealPaths
 	ShrinkRuns int
 	// ShrinksAll says that the user has asked for shrinking, so a baseline examines each mistake as any other trial does.
 	ShrinksAll bool
@@ -85,7 +86,7 @@ type trial struct {
 	habits    map[int]load.Habit       // by load
 	perSeed   int                      // rounds
 	notes     []verdict.Note
-	unwatched bool        // see unwatchedIfBroken
+	unwatched bool        // see unaidedIfBroken
 	plan      search.Plan // without the runs; see planRuns
 
 	// See aloneIfRepeated for these. The lists have names of services.
@@ -107,6 +108,9 @@ type trial struct {
 
 func newTrial(ctx context.Context, s *spec.Spec, o Options) *trial {
 	o.Begun = time.Now()
+	if o.RealPaths {
+		s.UseRealPaths()
+	}
 	t := &trial{spec: s, o: o, epoch: cmp.Or(o.Date, spec.DefaultDate), perSeed: seedRounds, interrupt: ctx.Done()}
 	for _, name := range append(slices.Clone(o.Outputs), o.Artifacts, o.Corpus, filepath.Join(s.Dir, baseline.FileName)) {
 		if dir, err := filepath.Abs(filepath.Dir(name)); err == nil && name != "" {
@@ -202,7 +206,7 @@ func (t *trial) conclude(rep *report.Report, last outcome) error {
 
 // adapted calls play, and again whenever its run without faults shows that the trial needs another set-up.
 func (t *trial) adapted(ctx context.Context, play func() outcome) outcome {
-	return t.unwatchedIfBroken(ctx, func() outcome {
+	return t.unaidedIfBroken(ctx, func() outcome {
 		return t.onValidDay(ctx, func() outcome { return t.aloneIfRepeated(ctx, play) })
 	})
 }

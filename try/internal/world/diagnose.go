@@ -179,15 +179,22 @@ func (w *World) noteLostFiles() {
 	}
 }
 
-// noteOldClients reports requests that were rejected for their version: as a note of a failure, and otherwise as a coverage gap.
+// noteOldClients reports requests that were rejected for their version. They lead the headline of a service that doesn't work, and are
+// a note of another failure, or else a coverage gap.
 func (w *World) noteOldClients() {
+	const remedy = "its client, or try older brokers, as with --engine kafka:3.9.0"
 	for _, v := range w.Spec.Services {
 		gap, has := rounds.OldRequests(w.Stage, v.Name, v.Machines())
-		gap.Text += ". Update its client, or try older brokers, as with --engine kafka:3.9.0"
-		if has && w.outcome.Failure != nil {
-			w.note(verdict.Note{Code: gap.Code, Text: gap.Text})
-		} else if has {
+		switch f := w.outcome.Failure; {
+		case !has:
+		case f == nil:
+			gap.Text += ". Update " + remedy
 			w.outcome.Gaps = append(w.outcome.Gaps, gap)
+		case f.Kind == promise.NotWorking && w.Round() == 0:
+			f.Headline, f.Intro, f.Advice.Text = gap.Text, append([]string{"then: " + f.Headline}, f.Intro...), "update "+remedy
+			w.note(verdict.Detailf(gap.Code, "%s", gap.Text))
+		default:
+			w.note(verdict.Note{Code: gap.Code, Text: gap.Text + ". Update " + remedy})
 		}
 	}
 }

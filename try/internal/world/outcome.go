@@ -8,21 +8,23 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
+	"trial/internal/xslices"
 	"trial/try/internal/ruling"
 )
 
 // Outcome is how the run of a world has ended.
 type Outcome struct {
-	Hash    uint64
-	Virtual time.Duration
-	Jumps   bool // the clocks have jumped
-	Rounds  int  // that have begun
-	Passed  int  // rounds
-	Faults  promise.Faults
-	Exits   []exits.Exit
-	Overdue []exits.Stop
-	Skipped []SkippedFault
-	Seen    *service.Map // before the faults, and in a run that passes also during them
+	Hash       uint64
+	Virtual    time.Duration
+	Jumps      bool // the clocks have jumped
+	Rounds     int  // that have begun
+	Passed     int  // rounds
+	Faults     promise.Faults
+	Exits      []exits.Exit
+	FirstCrash string // the last line that a service printed before it first failed, or ""
+	Overdue    []exits.Stop
+	Skipped    []SkippedFault
+	Seen       *service.Map // before the faults, and in a run that passes also during them
 
 	ruling.Ruling        // of all checks so far
 	Interrupted   bool   // it has ended early, and has not failed
@@ -53,6 +55,9 @@ func (w *World) SumUp() {
 	}
 	w.noteOldClients()
 	w.outcome.Exits = w.exits()
+	if e := xslices.Find(w.Programs.Endings, func(e *exits.Exit) bool { return !e.Clean && len(e.LastWords) > 0 }); e != nil {
+		w.outcome.FirstCrash = e.LastWords[len(e.LastWords)-1]
+	}
 	w.noteMemory()
 }
 

@@ -11,6 +11,8 @@ type Waiting struct {
 	Haste Haste
 	// Limit, if it is not 0, ends each wait for a service so long after its last progress.
 	Limit time.Duration
+	// ShortFirstWait doesn't allow for slow services in the wait for the first outputs.
+	ShortFirstWait bool
 }
 
 // Haste says which waits end early. A run without haste must confirm a failure after such a wait.

@@ -30,6 +30,7 @@ type Config struct {
 	Epoch       time.Time // the wall clock at the start of the cluster
 	RealTime    bool
 	NoShortcuts bool
+	RealPaths   bool // of this run, whatever the spec says
 	Waiting     Waiting
 	Patience    time.Duration
 	Hidden      []string // files that programs do not see
@@ -165,7 +166,7 @@ func (w *World) Open(host Host) (err error) {
 func (w *World) programsConfig() program.Config {
 	c := program.Config{Users: w.Spec.Users, Epoch: w.Epoch, RealTime: w.RealTime, Patience: w.Patience, Hidden: w.Hidden, Trace: w.Trace, Branch: w.Branch,
 		Shortcuts: program.AllShortcuts, Debugger: w.Debugger, Inherited: w.Spec.Inherited()}
-	if w.Debugger == nil && !w.RealTime { // a debugger's client knows the sources only by their real paths
+	if !w.RealPaths && !w.RealTime {
 		c.Paths = w.Spec.FixedPaths()
 	}
 	if w.NoShortcuts {
