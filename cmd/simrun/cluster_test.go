@@ -140,6 +140,7 @@ func TestWrongClusterFilesExitTwo(t *testing.T) {
 		{[]string{"--cluster", bad}, bad + `:12: spec.storage.type is "tape"; it must be ephemeral, persistent-claim or jbod`},
 		{[]string{"--cluster", good, "--brokers", "3"}, "--brokers has no effect with --cluster"},
 		{[]string{"--cluster", good, "--only", "flood"}, "choose from node-restart-leader"},
+		{[]string{"--cluster", good, "--topics", "big:1000000:1"}, "1 to 10000 are possible"},
 		{[]string{"--cluster", good, "--topics", "a"}, "name:partitions:replicas"},
 		{[]string{"--cluster", good, "--topics", "a:1:2"}, "with 1 brokers 1 to 1 are possible"},
 		{[]string{"--cluster", good, "--set", "num.partitions=x"}, "num.partitions"},

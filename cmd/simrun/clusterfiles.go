@@ -82,5 +82,9 @@ func parseTopic(s string) (plan.Topic, error) {
 	if err1 != nil || err2 != nil {
 		return plan.Topic{}, usagef("--topics %q: partitions and replicas are whole numbers, as in orders:12:3", s)
 	}
-	return plan.Topic{Name: words[0], Partitions: int32(partitions), Replicas: int32(replicas)}, nil
+	t := plan.Topic{Name: words[0], Partitions: int32(partitions), Replicas: int32(replicas)}
+	if err := t.CheckPartitions(); err != nil {
+		return t, usagef("--topics: %w", err)
+	}
+	return t, nil
 }

@@ -18,6 +18,7 @@ import (
 	"trial/internal/input"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 )
 
@@ -101,6 +102,7 @@ func (h *huntCommand) run(cmd *cobra.Command) error {
 		return h.runService(cmd, hunt.New(cfg))
 	}
 	noteIgnoredFlags(cmd, o.Draw)
+	cfg.Check = func(r *run.Result) error { return checkStall(r, o.Draw) }
 	found, err := hunt.Open(cfg)
 	if err != nil {
 		return err

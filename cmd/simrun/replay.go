@@ -134,6 +134,9 @@ func openTrace(ro *run.RunOptions, path string, stdout io.Writer) (func() error,
 
 // describe prints the result of a run, after its plan if it is verbose. Otherwise stories replace most of the result.
 func describe(w io.Writer, r run.Result, stories string, verbose, isWritten bool) error {
+	if err := checkStallOfPlan(&r); err != nil {
+		return err
+	}
 	out := cli.NewScreen(w)
 	if stories != "" && !verbose {
 		describeByStories(out, &r, stories, isWritten)

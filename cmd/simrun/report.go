@@ -369,7 +369,7 @@ func (r *textReport) printSeeds(wall time.Duration) {
 	if r.most > r.fewest {
 		brokers += fmt.Sprintf(" to %d", r.most)
 	}
-	r.out.Say(4, fmt.Sprintf("%s of %d seeds: %s brokers, scenario %s, mode %s, %v of faults each",
+	r.out.Say(4, fmt.Sprintf("%s of %d seeds: %s brokers, scenario %s, mode %s, %v each",
 		strings.Join(words, ", "), r.seeds, brokers, p.Scenario, p.Mode, p.For))
 	if len(r.opts.Set) > 0 {
 		r.printList("pinned by --set", p.Pinned(), ", ")

@@ -31,7 +31,7 @@ var claims = []struct {
 	{"recovery after faults", []string{"V5"}, func(s subjectsOfPlans) bool { return s.faults }},
 	{"progress with a node down", []string{"V17"}, nil},
 	{"equal replicas", []string{"C1"}, func(s subjectsOfPlans) bool { return s.replicas }},
-	{"the brokers' internal state", []string{"W1"}, nil},
+	{"broker invariants", []string{"W1"}, nil},
 }
 
 // subjectsOfPlans says what at least one run has had.
@@ -104,10 +104,17 @@ func (r *textReport) printAllowed() {
 	if r.lostNothing() {
 		r.out.Say(4, "  no acknowledged record was lost")
 	}
+	var byAcks []string // these surprise nobody, so only -v prints their replay commands
 	for _, c := range r.losses {
-		r.out.Say(4, fmt.Sprintf("  allowed by Kafka: %s lost %s, in %s", phrase.Count(c.lost, "record"), c.why(), phrase.Count(c.seeds, "seed")))
+		lost := phrase.Count(c.lost, "record") + " lost " + c.why()
+		if c.of == checks.CaseAcksZero || c.of == checks.CaseAcksOne {
+			byAcks = append(byAcks, lost)
+			continue
+		}
+		r.out.Say(4, "  allowed by Kafka: "+lost+", in "+phrase.Count(c.seeds, "seed"))
 		r.replay(4, "replay", c.example)
 	}
+	r.printList("allowed by Kafka", byAcks, ", ")
 	weak := xslices.Map(r.duplicates, func(c lossCause) string {
 		return fmt.Sprintf("%s written twice by an idempotent producer (%s)", phrase.Count(c.lost, "record"), c.of)
 	})

@@ -89,3 +89,8 @@ func TestAnAllowedLossShowsItsSeedAndTheModeThatFailsIt(t *testing.T) {
 	r.end(0)
 	trytest.Expect(t, 0, trytest.Unbroken(out.String()), 0, "3 records lost by acks=1", "replay 0x2a", "reproduced by Trial: 8 records", "--mode lossless")
 }
+
+func TestLostRecordsWithoutAcksAreNotCalledAcknowledged(t *testing.T) {
+	code, out, errs := simrun(t, strings.Fields("replay 1 --scenario core --mode lossless --acks 0 -v")...)
+	trytest.Expect(t, code, trytest.Unbroken(out+errs), cli.ExitFail, `rule LOSS records lost at \S+ \d+ records? (is|are) lost`)
+}

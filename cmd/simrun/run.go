@@ -149,7 +149,7 @@ func (r *runCommand) run(cmd *cobra.Command) error {
 	})
 	watch.End()
 	if unworkable != nil {
-		return input.Wrong(unworkable)
+		return unworkable
 	}
 	wall := time.Since(start)
 	out.shrink(ctx, failure.ShrinkTimeAfter(r.used), cmd.ErrOrStderr())

@@ -13,6 +13,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka"
+	"trial/internal/input"
 	"trial/internal/report/explain"
 	"trial/internal/report/recording"
 	"trial/internal/xslices"
@@ -34,18 +35,53 @@ func checkOptions(first uint64, seeds int, o scenario.Options) error {
 	if o.Engine != nil || o.Mutant != "" {
 		return nil
 	}
-	return checkSettingsWork(1, o) // in the default scenario, this seed has producers, groups and transactions
+	return checkSettingsWork(o.Set, ofSeed(1, o)) // in the default scenario, this seed has producers, groups and transactions
 }
 
-// checkStall returns an error if a run made no progress because the user's settings can't work with its clients.
+// checkStall returns an error if the run of a seed made no progress because the user's settings can't work with its clients.
 func checkStall(res *run.Result, o scenario.Options) error {
-	if len(o.Set) == 0 || o.Engine != nil || o.Mutant != "" || !stalls(res) {
+	o.Scenario, o.Mode = res.Plan.Scenario, res.Plan.Mode // a hunt varies them
+	return blameSettings(res, o.Set, ofSeed(res.Plan.Seed, o))
+}
+
+// checkStallOfPlan is checkStall for any plan.
+func checkStallOfPlan(res *run.Result) error {
+	p := res.Plan
+	set := p.Drawn.Others(p.Settings)
+	for _, t := range p.Topics {
+		set = append(set, t.Drawn.Others(t.Configs)...)
+	}
+	return blameSettings(res, set, func(kept []plan.Setting) (plan.Plan, error) {
+		isDropped := func(s plan.Setting) bool { return slices.Contains(set, s) && !slices.Contains(kept, s) }
+		q := p
+		q.Settings, q.Topics = slices.DeleteFunc(slices.Clone(p.Settings), isDropped), slices.Clone(p.Topics)
+		for i, t := range q.Topics {
+			q.Topics[i].Configs = slices.DeleteFunc(slices.Clone(t.Configs), isDropped)
+		}
+		return q, q.Validate()
+	})
+}
+
+// planWith returns a plan with only some of the user's settings.
+type planWith func([]plan.Setting) (plan.Plan, error)
+
+func ofSeed(seed uint64, o scenario.Options) planWith {
+	return func(set []plan.Setting) (plan.Plan, error) {
+		o.Set, o.For = set, plan.DefaultFor
+		return scenario.Draw(seed, o)
+	}
+}
+
+func blameSettings(res *run.Result, set []plan.Setting, with planWith) error {
+	if len(set) == 0 || res.Plan.Engine != nil || res.Plan.Mutant != "" || !stalls(res) {
 		return nil
 	}
 	if err := cmp.Or(checkShortTimeouts(res.Plan), checkRequestSizes(res.Plan)); err != nil {
-		return err
+		return input.Wrong(err)
+	} else if err := checkSettingsWork(set, with); err != nil {
+		return input.Wrong(err)
 	}
-	return checkSettingsWork(res.Plan.Seed, o)
+	return nil
 }
 
 // stalls reports whether a run failed for lack of progress. V12 and V16 are about what a broker must do with any setting.
@@ -57,32 +93,29 @@ func stalls(res *run.Result) bool {
 
 // checkSettingsWork returns an error if the user's settings keep the clients of a seed from making progress even without faults.
 // The seed would then violate a rule, although the brokers only do as they were told.
-func checkSettingsWork(seed uint64, o scenario.Options) error {
-	p, stalled := runWithoutFaults(seed, o)
+func checkSettingsWork(set []plan.Setting, with planWith) error {
+	p, stalled := runWithoutFaults(with(set))
 	if !stalled {
 		return nil
 	}
 	// Blame only the settings that it needs.
-	for _, s := range o.Set {
-		fewer := o
-		fewer.Set = slices.DeleteFunc(slices.Clone(o.Set), func(x plan.Setting) bool { return x == s })
-		if q, stalled := runWithoutFaults(seed, fewer); stalled {
-			o, p = fewer, q
+	for _, s := range set {
+		fewer := slices.DeleteFunc(slices.Clone(set), func(x plan.Setting) bool { return x == s })
+		if q, stalled := runWithoutFaults(with(fewer)); stalled {
+			set, p = fewer, q
 		}
 	}
-	if len(o.Set) == 0 { // the seeds will report the bug
+	if len(set) == 0 { // the run will report the bug
 		return nil
 	}
 	if err := checkRequestSizes(p); err != nil {
 		return err
 	}
-	keys := xslices.Map(o.Set, func(s plan.Setting) string { return s.Key })
-	return fmt.Errorf("with this value of %s, seed %s stalls even without faults. %s", strings.Join(keys, " and "), shortSeed(seed), explain.Stall(recording.Run(p)))
+	keys := xslices.Map(set, func(s plan.Setting) string { return s.Key })
+	return fmt.Errorf("with this value of %s, seed %s stalls even without faults. %s", strings.Join(xslices.Union(keys), " and "), shortSeed(p.Seed), explain.Stall(recording.Run(p)))
 }
 
-func runWithoutFaults(seed uint64, o scenario.Options) (p plan.Plan, stalled bool) {
-	o.For = plan.DefaultFor
-	p, err := scenario.Draw(seed, o)
+func runWithoutFaults(p plan.Plan, err error) (_ plan.Plan, stalled bool) {
 	if err != nil {
 		return p, false
 	}

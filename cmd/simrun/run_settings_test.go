@@ -7,6 +7,8 @@ import (
 
 	"trial/checks"
 	"trial/engine"
+	"trial/internal/cli"
+	"trial/internal/testkit/trytest"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -46,5 +48,12 @@ func TestRequestsAboveTheSocketLimitAreAUsageError(t *testing.T) {
 	}
 	if err := checkRequestSizes(p); !errors.Is(err, engine.ErrFrameSize) || !strings.Contains(err.Error(), "Produce") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestReplayAndHuntBlameASettingThatStalls(t *testing.T) {
+	for _, command := range []string{"replay 1 --scenario light --for 2s", "hunt --seeds 1 --scenario light --virtual 2s"} {
+		code, out, errs := simrun(t, strings.Fields(command+" --set max.message.bytes=10")...)
+		trytest.Expect(t, code, trytest.Unbroken(out+errs), cli.ExitUsage, "max.message.bytes")
 	}
 }

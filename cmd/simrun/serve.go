@@ -6,10 +6,8 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"os/signal"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -58,9 +56,9 @@ func newServe() *cobra.Command {
 		Use:   "serve",
 		Short: "Serve ordinary Kafka clients on real sockets and files",
 		Long: `serve runs Trial's brokers on real sockets, in this process. Broker k listens on
-the --listen port plus k - 1. SIGINT and SIGTERM shut it down gracefully. It
-prints one line once the brokers are up and their topics, users, ACLs and quotas
-exist:
+the --listen port plus k - 1. SIGINT, SIGTERM and SIGHUP shut it down
+gracefully. It prints one line once the brokers are up and their topics, users,
+ACLs and quotas exist:
 
   simrun serve --brokers 3 --topic orders:12:3 --user alice:secret --json
 
@@ -194,7 +192,7 @@ func (s *serveCommand) run(cmd *cobra.Command) (err error) {
 		}
 		defer metrics.Close()
 	}
-	ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
+	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
 	if s.strimzi.operator != nil { // the files for clients must exist when simrun wait returns
 		s.cfg.Prepare = func(c *serve.Cluster) error { return s.strimzi.started(ctx, cmd, c) }

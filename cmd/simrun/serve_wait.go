@@ -4,11 +4,8 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"os"
-	"os/signal"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -35,7 +32,7 @@ requires. The exit status is 1 after the timeout, so it works as a health check.
 			if timeout <= 0 {
 				return usagef("--timeout %v: write a time above 0, as in 30s", timeout)
 			}
-			signaled, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
+			signaled, stop := cli.Interruptible(cmd)
 			defer stop()
 			ctx, cancel := context.WithTimeout(signaled, timeout)
 			defer cancel()

@@ -2,7 +2,6 @@ package simtest
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -47,10 +46,7 @@ func (c *Cluster) judgeLosses(r *run.Result) {
 		c.line("this run is not checked: a random crash overlapped another unclean shutdown, such as one of the test, and Kafka may then lose records")
 		return
 	case r.Lost > 0 && (c.cfg.Lossless || hasFailed || r.First() == run.LossRule):
-		text = fmt.Sprintf("%d acknowledged records are lost", r.Lost) + permitted
-		if r.Lost == 1 {
-			text = "1 acknowledged record is lost" + permitted
-		}
+		text = r.LostText() + permitted
 		if len(r.Losses) > 0 {
 			text += ": " + c.named(r.Losses[0].Sentence)
 		}

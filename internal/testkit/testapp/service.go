@@ -159,6 +159,9 @@ func (s testService) run() {
 	}
 	if s.is("old-request") {
 		sendOldCommit()
+		if s.is("gives-up") {
+			os.Exit(1)
+		}
 	}
 	cl := s.client()
 	defer cl.Close()

@@ -44,7 +44,7 @@ func (p *Plan) checkTotals() error {
 	replicas := int64(0)
 	for _, t := range slices.Concat(p.Topics, internal) {
 		if t.Partitions > maxPartitions {
-			return t.wrongPartitions()
+			return t.CheckPartitions()
 		}
 		replicas += int64(t.Partitions) * int64(min(t.Replicas, p.Brokers)) // validateTopics reports too many replicas
 	}
@@ -54,6 +54,10 @@ func (p *Plan) checkTotals() error {
 	return nil
 }
 
-func (t *Topic) wrongPartitions() error {
+// CheckPartitions returns an error if a topic has too few or too many partitions.
+func (t *Topic) CheckPartitions() error {
+	if 1 <= t.Partitions && t.Partitions <= maxPartitions {
+		return nil
+	}
 	return fmt.Errorf("topic %s: partitions=%d; 1 to %d are possible", t.Name, t.Partitions, maxPartitions)
 }

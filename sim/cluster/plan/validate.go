@@ -81,7 +81,7 @@ func (p *Plan) validateTopics() error {
 		case taken:
 			return fmt.Errorf("topic %s collides with %s: Kafka does not tell . from _ in names; choose another name", t.Name, other)
 		case t.Partitions < 1 || t.Partitions > maxPartitions:
-			return t.wrongPartitions()
+			return t.CheckPartitions()
 		case t.Replicas < 1 || int(t.Replicas) > len(p.Hosts()):
 			return fmt.Errorf("topic %s: replicas=%d; with %d brokers 1 to %d are possible", t.Name, t.Replicas, len(p.Hosts()), len(p.Hosts()))
 		}

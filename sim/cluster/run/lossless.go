@@ -24,11 +24,23 @@ func (r *run) checkLossless(res *Result) {
 	res.OutsideModel = r.CrashesOverlapped() && len(res.LossesIn) > 0
 	v := checks.Violation{Rule: LossRule, Seq: -1, At: r.Now(), Offset: -1, Reason: res.CoordinatorLoss()}
 	if res.Lost > 0 {
-		v.Record, v.Reason = res.Losses[0].First, fmt.Sprintf("%d acknowledged records are lost: %s", res.Lost, res.Losses[0].Sentence)
+		v.Record, v.Reason = res.Losses[0].First, res.LostText()+": "+res.Losses[0].Sentence
 	}
 	if v.Reason != "" && !res.OutsideModel {
 		res.Violations = append(res.Violations, v)
 	}
+}
+
+// LostText counts the lost records. It calls them acknowledged unless some were sent with acks=0.
+func (r *Result) LostText() string {
+	kind := "acknowledged "
+	if slices.ContainsFunc(r.Losses, func(l LossLine) bool { return l.Case == checks.CaseAcksZero }) {
+		kind = ""
+	}
+	if r.Lost == 1 {
+		return "1 " + kind + "record is lost"
+	}
+	return fmt.Sprintf("%d %srecords are lost", r.Lost, kind)
 }
 
 // InternalLoss returns the first loss in an internal topic, or nil. Lost doesn't count those, because no client reads them.

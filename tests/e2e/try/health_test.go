@@ -28,6 +28,8 @@ func TestTheFaultFreeRunMustBeHealthy(t *testing.T) {
 		"hand-written faults":             {"1s kill n2 for 1s", "rejoins-often", cli.ExitFail, failed + "broken: {kind: rebalancing}"},
 		"one exit before them":            {"brief: 1s kill n2 for 1s", "exits-once", cli.ExitPass, "verdict: pass"},
 		"fencing":                         {"none", "transactional one-id", cli.ExitFail, failed + "broken: {kind: rebalancing, code: shared-id}"},
+		"a rejected version at the start": {"none", "old-request gives-up", cli.ExitFail,
+			"verdict: broken, headline: ~OffsetCommit v1, remarks: [{code: client-too-old}]"},
 		"a rejected version": {"none,--strict", "old-request", cli.ExitFail,
 			"remarks: [{level: gap, code: client-too-old, subject: old requests of app, text: ~OffsetCommit v1}]"},
 	} {

@@ -82,6 +82,11 @@ func (h *Hunt) countKind(kind string) *Failure {
 
 // done uses the result of a trial.
 func (h *Hunt) done(o *outcome) error {
+	if h.cfg.Check != nil {
+		if err := h.cfg.Check(&o.result); err != nil {
+			return err
+		}
+	}
 	t := &o.trial
 	h.wall += o.wall
 	h.Summary.Add(&o.result)

@@ -25,6 +25,8 @@ type Config struct {
 	Jobs     int           // parallel runs
 	Corpus   string        // directory; "" for none
 	Warnings io.Writer     // gets a line for each problem with a file of the corpus
+	// Check, unless it is nil, gets each result before it counts. Its error ends the hunt.
+	Check func(*run.Result) error
 }
 
 // Reporter learns what a hunt finds. The goroutine that calls Run makes all calls, except those of Shrinking.

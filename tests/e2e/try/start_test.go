@@ -1,0 +1,54 @@
+package try
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"trial/internal/cli"
+	"trial/internal/testkit/testapp"
+	"trial/internal/testkit/trytest"
+	"trial/tests/internal/trials"
+)
+
+const startScript = "services: {app: {command: sh start.sh, replicas: 1}}" + trials.OrdersToInvoices
+
+func TestAServiceThatNeedsItsRealPathGetsIt(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	script := `test "$(pwd -P)" = "$(cat root)" || { echo wrong directory; exit 1; }; exec ` + trials.App(t) + " " + testapp.Service + " commit-first"
+	args := trytest.FileArgs(t, "", startScript, map[string]string{"start.sh": script}, "--within", "1m", "--faults", "brief: 1s kill app-1 after commit for 1s")
+	dir := trytest.Must(filepath.EvalSymlinks(filepath.Dir(args[5])))
+	trytest.Must(0, os.WriteFile(filepath.Join(dir, "root"), []byte(dir), 0o666))
+	code, output := trials.JSON(t, args...)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "verdict: fail, remarks: [{code: real-paths}], replay: '~ --real-paths '")
+	hash := trials.Read(t, output).Hash
+	code, output = trials.JSON(t, append(args, "--real-paths")...)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "hash: '"+hash+"', remarks: {not: [{code: real-paths}]}")
+}
+
+func TestNoReportHasAPasswordFromAConfigFile(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	dir := t.TempDir()
+	code, output := trials.File(t, startScript, map[string]string{
+		"app.conf": "url=postgres://app:Zq7sesame@db/shop\n",
+		"start.sh": `. ./app.conf; echo "cannot connect to $url"; login=${url#*//}; echo "rejected ${login%@*}"; exit 1`,
+	}, "--artifacts", dir, "--junit", dir+"/junit.xml", "--summary", dir+"/summary.md")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, `verdict: broken, notRun: -1, text: '~rejected app:\[hidden password\]', remarks: {not: [{code: real-paths}]}`)
+	trytest.Must(0, filepath.WalkDir(dir, func(file string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() && strings.Contains(output+trytest.ReadText(t, file), "Zq7sesame") {
+			t.Errorf("the output or %s has the password", file)
+		}
+		return err
+	}))
+}
+
+func TestAFailureCountsTheScenariosThatDidNotRun(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	code, output := trials.Service(t, "--out,invoices,--shrink-runs,0,--within,1m", "commit-first")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "notRun: '>20', text: '~--keep-going', headline: '~ (was|were) lost'")
+}
