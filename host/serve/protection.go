@@ -12,7 +12,6 @@ import (
 	"trial/host/internal/oauth"
 	"trial/internal/atomicfile"
 	"trial/internal/record"
-	"trial/internal/xslices"
 )
 
 // Security comes from flags and configs, which the data doesn't store. So each broker registers with its protections, and the
@@ -76,9 +75,9 @@ func (e *unprotectedError) Error() string {
 
 // checkAgainst returns an error if a node's marks lack a protection that a broker has.
 func checkAgainst(broker int32, has func(protection) bool, marks []image.FeatureRange) error {
-	lacks := xslices.Filter(allProtections, func(p protection) bool {
+	lacks := slices.DeleteFunc(slices.Clone(allProtections), func(p protection) bool {
 		state := p.stateIn(marks)
-		return (state == missing || state == missingAgain) && has(p)
+		return state != missing && state != missingAgain || !has(p)
 	})
 	if len(lacks) == 0 {
 		return nil

@@ -38,8 +38,8 @@ var (
 	assigned = regexp.MustCompile(`^(?:Optional\[|Some\(|\[|b)??(?:\\"(.*?)\\"|"((?:[^"\\\n]|\\.)*)"|'([^'\n]*)')|^((?:(?i:bearer|basic|token) +)?[^\s"']+)`)
 	// follower matches what ends a value without quotes: the next setting, a closing tag, or the end of the line.
 	follower = regexp.MustCompile(`[&;,][\w. -]+[=:]|</|\\n|$`)
-	// placeholder matches what stands for a value: a variable, a template, a mask, a mark, or the start of a structure.
-	placeholder = regexp.MustCompile(`^(?:\$\{|\$\(|\$[A-Z_][A-Z\d_]*$|\$\d$|\{\{|%\(|%\w$|\{\w*\}?$|<[\w -]*>?$|[*.?=|>\[(]+$|(?i:\[?(?:hidden|redacted)\b|(?:nil|undefined)$))`)
+	// placeholder matches what stands for a value: a variable, a template, a mask, a mark, a type, or the start of a structure.
+	placeholder = regexp.MustCompile(`^(?:\$\{|\$\(|\$[A-Z_][A-Z\d_]*$|\$\d$|\{\{|%\(|%\w$|\{\w*\}?$|<[\w -]*>?$|[*.?=|>\[(]+$|(?i:\[?(?:hidden|redacted)\b|(?:nil|undefined|str|string)$))`)
 	// expression matches the source code in a traceback, as in password=read(file).
 	expression = regexp.MustCompile(`^[A-Za-z_.]+[(\[].*[)\]]`)
 	// sentence matches the prose in "invalid password: too short".

@@ -38,7 +38,7 @@ func TestOrdinaryOutputStays(t *testing.T) {
 		"Unexpected token '<' in JSON", "Unrecognized token 'malformed'", "fencing token=17", "auth-token:8080", "max_tokens=100000", "token_url=https://login/a", "missing bearer token",
 		"ssl.key.password = null", "sasl.jaas.config = [hidden]", "password=***", "password=[hidden DB_PASSWORD]", `--password="$DB_PASSWORD"`, `{"token":"{{id}}-abcd"}`,
 		"postgres://bob:'[hidden password]'@db", "postgres://bob:${PW}@db", "postgres://bob:[hidden URL]@db", "--password '[hidden --password]'", "--no-password serve", "--password --in a",
-		"connect(password=cfg.password)", `token = os.environ["TOKEN"]`, "if password == other:", `missing: ['password', 'username']`, "List<Token> tokens", "PWD=/",
+		"connect(password=cfg.password)", `token = os.environ["TOKEN"]`, "if password == other:", "def log_in(password: str):", `missing: ['password', 'username']`, "List<Token> tokens", "PWD=/",
 		"(*Client).fetchToken(0xc000123456)", "token.go:12", `"credentials": {`,
 	} {
 		if got := (Redaction{}).Text(text); got != text {

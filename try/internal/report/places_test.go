@@ -25,7 +25,7 @@ func TestAPlaceHasItsSourceWithoutSecrets(t *testing.T) {
 	if got := r.Annotations(); !strings.HasPrefix(got, want) || strings.Count(got, "\n") != 1 || strings.Contains(got, "\x1b") {
 		t.Errorf("%q", got)
 	}
-	if x := pageCode(r.spec, f)[0].Excerpts[0]; x.First != 1 || x.Lines[0] != "password = ***" || x.Lines[1] != `connect("pg://shop:***@db")` {
+	if x := pageCode(r.spec, f)[0].Excerpts[0]; x.First != 1 || x.Lines[0] != "password = ***" || x.Lines[1] != `connect("pg://shop:[hidden password]@db")` {
 		t.Errorf("%+v", x)
 	}
 
