@@ -158,6 +158,13 @@ type Encryption interface {
 	UseTLS(configs map[string]string)
 }
 
+// Parker is implemented by hosts that can park a healthy cluster, so that its idle time costs nothing. All nodes are parked and
+// resumed together. In between, their timers with Parks stand still, and the others run. A real host never parks.
+type Parker interface {
+	// Parked returns for how long the node has been parked in all. A program subtracts it from the age of a peer's last message.
+	Parked() clock.Duration
+}
+
 // Timer is a one-shot timer owned by the program. Set Fire before the first SetTimer, and do not
 // change it while the timer is armed.
 type Timer struct {
@@ -166,6 +173,8 @@ type Timer struct {
 	// Class is optional. The simulator can delay the timers of one class, as on a machine whose threads
 	// get no processor. The program numbers its classes itself.
 	Class TimerClass
+	// Parks marks a timer that only paces the messages with which nodes show that they are alive, or waits for them. See Parker.
+	Parks bool
 	// Host is private state of the host. Programs must not use it.
 	Host HostTimer
 }

@@ -47,6 +47,11 @@ func (in *Injector) AwaitsRequest(node string) bool {
 	return slices.ContainsFunc(in.requestWaits, func(a *requestWait) bool { return a.node == node })
 }
 
+// AwaitsAt reports whether a fault waits for one injection point on a node.
+func (in *Injector) AwaitsAt(node string, moment RequestFault) bool {
+	return slices.ContainsFunc(in.requestWaits, func(a *requestWait) bool { return a.node == node && a.moment.Matches(moment) })
+}
+
 // Awaited returns the injection points on a node that faults are waiting for.
 func (in *Injector) Awaited(node string) (list []RequestFault) {
 	for _, a := range in.requestWaits {

@@ -164,3 +164,14 @@ func (a *triggerWait) skip() {
 	}
 	a.in.skip(a.f, nil, why)
 }
+
+// AwaitsInternals reports whether a fault that was due at a given time or later still waits for a timer, a message or an operation
+// on a file. Other triggers are events that a parked cluster has, too.
+func (in *Injector) AwaitsInternals(since clock.Instant) bool {
+	isInternal := func(s Step) bool { return s.Event.What == TimerFiring || s.Event.What == Message }
+	return !in.stopped && (slices.ContainsFunc(in.fileWaits, func(a *fileWait) bool { return a.f.At >= since && !a.begun && !a.ended }) ||
+		slices.ContainsFunc(in.timerWaits, func(a *timerWait) bool { return a.f.At >= since && a.until == 0 && !a.over }) ||
+		slices.ContainsFunc(in.triggers, func(a *triggerWait) bool {
+			return a.f.At >= since && !a.done && slices.ContainsFunc(a.f.Steps, isInternal)
+		}))
+}

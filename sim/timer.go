@@ -21,6 +21,9 @@ type timerTask struct {
 	late   bool   // a fault has delayed it
 	again  int    // how many times in a row it was set in this way while it fired
 
+	parked       clock.Duration // of the world at the latest SetTimer
+	held, listed bool           // it waits for Unpark; it is in parking.held
+
 	suspended virtual.ID // of a stopped timer that is suspended on the timeline, else 0
 }
 
@@ -43,7 +46,7 @@ func (p *proc) SetTimer(t *engine.Timer, at clock.Instant) {
 	}
 	tt := p.timerOf(t)
 	t.Host.At = at
-	tt.atOnce, tt.late = at <= p.Now(), false
+	tt.atOnce, tt.late, tt.held, tt.parked = at <= p.Now(), false, false, p.w.parked()
 	global := p.n.drift.toGlobal(at)
 	if t.Host.Index > 0 {
 		p.w.tl.Move(virtual.ID(t.Host.Index), global)
@@ -74,12 +77,12 @@ func (p *proc) StopTimer(t *engine.Timer) {
 		p.w.tl.Remove(id)
 	}
 	tt.gen++
-	t.Host.Index, tt.late = 0, false
+	t.Host.Index, tt.late, tt.held = 0, false, false
 }
 
 // Fire is called when the timer is due. Its process may be gone.
 func (t *timerTask) Fire() {
-	if t.p.dead || t.p.n.timerWatches != nil && t.watched() {
+	if t.p.dead || t.postponed() || t.p.n.timerWatches != nil && t.watched() {
 		return
 	}
 	t.timer.Host.Index = due

@@ -24,7 +24,8 @@ type World struct {
 	byID     map[engine.NodeID]*node
 	runnable []*node // nodes that have events and are free
 
-	jumped clock.Duration // see JumpClocks
+	jumped  clock.Duration // see JumpClocks
+	parking parking
 
 	hash    uint64
 	events  uint64

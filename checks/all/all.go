@@ -131,6 +131,12 @@ func (p *Panel) OnFault(e *checks.FaultEvent, d checks.Disk) {
 	}
 }
 
+// OnUnparked says that the clocks by which brokers judge their peers have stood still for some time, until now.
+func (p *Panel) OnUnparked(now clock.Instant, d clock.Duration) {
+	p.invariants.OnUnparked(now, d)
+	p.leaders.OnUnparked(now, d)
+}
+
 // BeforeFileChange must be called before a node truncates, removes or renames a file.
 func (p *Panel) BeforeFileChange(path string, d checks.Disk) { p.losses.BeforeFileChange(path, d) }
 

@@ -64,8 +64,6 @@ type Config struct {
 	State      State // nil for an engine other than Trial's own
 	// Models, if not nil, get the requests of clients and nodes with their responses.
 	Models traffic.Observer
-	// NoShortcuts checks repeated fetches anew. A test compares both ways.
-	NoShortcuts bool
 }
 
 // Checker checks the responses of one run.
@@ -102,7 +100,6 @@ type Checker struct {
 type node struct {
 	damaged     bool          // an operation on its disks has failed
 	applied     tick          // when it last applied metadata
-	changed     clock.Instant // by the latest fact or exchange that an idle cluster would not repeat
 	changedRole clock.Instant // in any partition
 	leadsQuorum bool
 	quorumRole  tick // when that last changed
@@ -156,7 +153,6 @@ func (c *Checker) OnFault(e *checks.FaultEvent) {
 
 // OnFact handles a fact of a node.
 func (c *Checker) OnFact(at clock.Instant, node int32, f engine.Fact) {
-	c.noteChange(at, node, f)
 	switch f := f.(type) {
 	case view.StaticConfigs:
 		static := make(map[string]string, len(f.Configs))

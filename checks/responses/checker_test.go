@@ -153,7 +153,7 @@ func batch(sequence int32) []byte {
 func (b *bench) produce(sequence int32) func(code int16) {
 	answer := b.send(&kmsg.ProduceRequest{Version: 9, Acks: 1, Topics: []kmsg.ProduceRequestTopic{{Topic: "t", Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batch(sequence)}}}}})
 	return func(code int16) {
-		b.OnBatchFact(b.now, 1, &view.Appended{TP: tp, AsLeader: true, Data: batch(sequence)})
+		b.OnBatchFact(1, &view.Appended{TP: tp, AsLeader: true, Data: batch(sequence)})
 		answer(&kmsg.ProduceResponse{Topics: []kmsg.ProduceResponseTopic{{Topic: "t", Partitions: []kmsg.ProduceResponseTopicPartition{{ErrorCode: code}}}}})
 	}
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
@@ -97,8 +96,7 @@ func (c *codecs) onResponse(req kmsg.Request, resp kmsg.Response) {
 }
 
 // OnBatchFact handles a fact that each batch causes.
-func (c *Checker) OnBatchFact(at clock.Instant, node int32, f engine.Fact) {
-	c.noteChange(at, node, f)
+func (c *Checker) OnBatchFact(node int32, f engine.Fact) {
 	if c.codecs.used {
 		c.onAppend(node, f)
 	}

@@ -22,7 +22,6 @@ type fetcher struct {
 	fetches int // so far
 	parts   map[fetchKey]*fetchedPartition
 	early   int // responses in a row
-	latest  emptyFetch
 }
 
 type fetchedPartition struct {
@@ -115,7 +114,6 @@ func (x *exchange) checkFetchWaited(frame *Frame, resp *kmsg.FetchResponse) {
 	f.onRequest(req, resp.SessionID)
 	x.r6.Evaluated++
 	maxWait, hasNews := clock.Ms(int64(req.MaxWaitMillis)), f.hasNews(resp)
-	x.remember(f, frame.Data, maxWait, hasNews)
 	mayBeEarly := hasNews || req.MinBytes <= 0 || req.MaxBytes <= 0 || len(f.parts) == 0 ||
 		x.cfg.State != nil && x.Static(x.node)[configs.AwaitTopicChanges] == "true" && fromFollower(req) // followers poll for a new partition
 	if mayBeEarly || tookTime >= maxWait/2 || f.isAhead(req) {

@@ -176,10 +176,7 @@ func (c *Checker) OnResponse(f *Frame) {
 		return
 	}
 	x := n.waiting[found].x
-	if x.now = f.At; !slices.Contains(keepsFetches, x.key) {
-		n.changed = f.At
-	}
-	if (x.key != kmsg.Fetch || !x.isRepeat(n.fetchers[f.Conn], f.Data)) && x.decode(f.Data) {
+	if x.now = f.At; x.decode(f.Data) {
 		x.show(traffic.Observer.OnResponse)
 		if x.cfg.State != nil {
 			x.checkRole()

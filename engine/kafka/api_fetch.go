@@ -36,6 +36,7 @@ type delayedFetch struct {
 	limit     int  // fetch.max.bytes
 	byRack    bool // replica.selector.class is the rack-aware selector
 	timer     engine.Timer
+	deadline  clock.Instant
 	watching  bool
 	onCancel  func()
 	wake      func(w *replica.Watcher)
@@ -104,7 +105,9 @@ func handleFetch(r *request) {
 		return
 	}
 	f.b.metrics.DelayedFetches++
-	f.b.h.SetTimer(&f.timer, r.arrived.Add(f.b.newPartitions.wait(f, clock.Ms(int64(req.MaxWaitMillis)))+f.bugSynV16()))
+	f.deadline = r.arrived.Add(f.b.newPartitions.wait(f, clock.Ms(int64(req.MaxWaitMillis))) + f.bugSynV16())
+	f.timer.Parks = f.hasNothingToTell()
+	f.b.h.SetTimer(&f.timer, f.deadline)
 	r.conn.cancel = f.onCancel
 	if !f.load() {
 		f.watch()
@@ -401,6 +404,7 @@ func (f *delayedFetch) onWake(w *replica.Watcher) {
 		f.respond()
 		return
 	}
+	f.keepDeadline()
 	w.Tag.(*fetchSlot).part.Watch(w)
 }
 

@@ -77,7 +77,7 @@ func (c *conn) Frame(_ engine.ConnID, buf *engine.Buf) {
 	}
 	r := c.newRequest()
 	old := r.body
-	*r = request{b: c.b, conn: c, hdr: hdr, api: a, frame: buf, arrived: c.b.h.Now(), subject: c.subject, byToken: c.byToken}
+	*r = request{b: c.b, conn: c, hdr: hdr, api: a, frame: buf, arrived: c.b.h.Now(), parked: c.b.parked(), subject: c.subject, byToken: c.byToken}
 	if err != nil || hdr.Version < a.min || hdr.Version > a.max {
 		if a.key != kmsg.ApiVersions.Int16() {
 			c.refuse(buf, fmt.Sprintf("version %d of API key %d is not served", hdr.Version, hdr.Key))

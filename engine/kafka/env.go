@@ -26,6 +26,9 @@ func (e partitionEnv) Settings(view.TP) replica.Settings { return e.p.conf.repli
 // Host implements replica.Env.
 func (e env) Host() engine.Host { return e.b.h }
 
+// Host implements replica.Env. A partition measures only the lag of its followers.
+func (e partitionEnv) Host() engine.Host { return e.b.peers }
+
 // Settings implements replica.Env.
 func (e env) Settings(tp view.TP) replica.Settings { return e.b.topicConfig(tp.Topic).replica }
 

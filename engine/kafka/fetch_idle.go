@@ -19,7 +19,7 @@ type idleSlots struct {
 	epoch    int32            // of the session after the last request
 	metadata uint64           // the accessHash with which the slots were prepared
 	reviewAt clock.Instant    // from then on a request reads all partitions again
-	lastAt   clock.Instant    // when the last request arrived
+	lastAt   clock.Instant    // when the last request arrived, by Broker.peers
 
 	all     []*fetchSlot // of the session, idle or not
 	idle    int          // number of idle slots
@@ -52,7 +52,7 @@ func (f *delayedFetch) continueSession(req *kmsg.FetchRequest, args *replica.Fet
 	for i, s := range f.slots {
 		f.slots[i] = f.sessionSlot(s.cached, args, true)
 	}
-	q.epoch, q.lastAt = f.epoch, now
+	q.epoch, q.lastAt = f.epoch, f.b.peers.Now()
 	return true
 }
 
@@ -64,7 +64,7 @@ func (f *delayedFetch) reviewed() {
 		return
 	}
 	q, now := &f.idle, f.b.h.Now()
-	q.session, q.epoch, q.metadata, q.reviewAt, q.lastAt = f.session, f.epoch, f.b.accessHash(), now.Add(clock.Ms(wire.ReviewMs)), now
+	q.session, q.epoch, q.metadata, q.reviewAt, q.lastAt = f.session, f.epoch, f.b.accessHash(), now.Add(clock.Ms(wire.ReviewMs)), f.b.peers.Now()
 	if q.all = append(q.all[:0], f.slots...); q.isHuge() {
 		q.reviewAt = clock.Never
 	}

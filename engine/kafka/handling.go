@@ -53,6 +53,9 @@ func (h *handling) emit(b *Broker) {
 // emitWait reports a request that ends after a long wait.
 func (r *request) emitWait() {
 	waited := r.b.h.Now().Sub(r.arrived)
+	if kmsg.Key(r.hdr.Key) == kmsg.Fetch {
+		waited -= r.b.parked() - r.parked
+	}
 	if waited <= clock.Second {
 		return
 	}

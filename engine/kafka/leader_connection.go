@@ -45,7 +45,7 @@ var _ engine.ConnHandler = (*leaderConnection)(nil)
 func newLeaderConnection(b *Broker, node int32) *leaderConnection {
 	l := &leaderConnection{b: b, node: node, clientID: fmt.Sprintf("broker-%d-fetcher-0", b.cfg.NodeID)}
 	l.release, l.socketTimeout = l.releaseFrame, b.settings.ms("replica.socket.timeout.ms")
-	l.timeout.Class, l.timeout.Fire = timers.RequestTimeout, func() { l.fail(engine.ErrTimeout) }
+	l.timeout.Class, l.timeout.Fire, l.timeout.Parks = timers.RequestTimeout, func() { l.fail(engine.ErrTimeout) }, true
 	return l
 }
 

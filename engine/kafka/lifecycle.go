@@ -90,7 +90,7 @@ func (l *lifecycle) start(previous int64) {
 	l.state, l.previous, l.epoch, l.fenced = Starting, previous, -1, true
 	l.startedAt = l.b.h.Now()
 	l.incarnation = l.b.h.Stream("incarnation").UUID()
-	l.timer.Class, l.timer.Fire = timers.BrokerHeartbeat, l.communicate
+	l.timer.Class, l.timer.Fire, l.timer.Parks = timers.BrokerHeartbeat, l.communicate, true
 	l.successorTimer.Class, l.successorTimer.Fire = timers.ControlledShutdown, l.checkSuccessors
 	l.dirTimer.Class, l.dirTimer.Fire = timers.LogDirFailure, l.checkOfflineDirs
 	l.communicate()
@@ -144,7 +144,7 @@ func (l *lifecycle) register() {
 		code, ok := registrationCode(resp, err)
 		if ok && code == 0 {
 			l.epoch, l.registered, l.failures = resp.(*kmsg.BrokerRegistrationResponse).BrokerEpoch, true, 0
-			l.lastAnswer = l.b.h.Now()
+			l.lastAnswer = l.b.peers.Now()
 		}
 		if l.b.stopping {
 			l.b.onMayStop("the broker was not registered yet")
@@ -305,7 +305,7 @@ func (l *lifecycle) heartbeat() {
 			l.failed("heartbeat", code, err)
 			return
 		}
-		l.failures, l.lastAnswer, l.cordoned = 0, l.b.h.Now(), cordoned
+		l.failures, l.lastAnswer, l.cordoned = 0, l.b.peers.Now(), cordoned
 		for i := range l.offline {
 			d := &l.offline[i]
 			d.reported = d.reported || slices.Contains(req.OfflineLogDirs, d.id)
@@ -370,7 +370,7 @@ func (l *lifecycle) failed(what string, code int16, err error) {
 	l.b.h.Probe("broker.lifecycle.failed")
 	l.b.h.Logf(engine.Info, "%s failed: %v", what, err)
 	l.immediate = false
-	if l.state == PendingControlledShutdown && l.b.h.Now().Sub(l.lastAnswer) > l.sessionTimeout() {
+	if l.state == PendingControlledShutdown && l.b.peers.Now().Sub(l.lastAnswer) > l.sessionTimeout() {
 		// The controller has fenced this broker by now, or there is none: further
 		// waiting is useless.
 		l.b.onMayStop("no controller responded within the session timeout")

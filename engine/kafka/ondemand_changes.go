@@ -90,6 +90,7 @@ func (f *delayedFetch) postpone() {
 		f.b.metrics.DelayedFetches++
 		f.conn.cancel = f.onCancel
 	}
+	f.timer.Parks = false
 	f.r.startDelay(&f.timer)
 }
 

@@ -25,6 +25,7 @@ type request struct {
 	body    kmsg.Request
 	frame   *engine.Buf
 	arrived clock.Instant
+	parked  clock.Duration // Broker.parked at that time
 
 	answered  bool
 	pipelined bool // it is in the pipeline of its connection, or was

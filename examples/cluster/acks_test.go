@@ -74,9 +74,9 @@ func loseAnAck(idempotence bool) func(*simtest.Cluster) {
 }
 
 func TestRetriesWriteDuplicates(t *testing.T) {
-	simtest.Run(t, simtest.Config{Topics: config("2").Topics, WantCode: "repeated"}, loseAnAck(false))
+	simtest.Run(t, simtest.Config{Parallel: true, Topics: config("2").Topics, WantCode: "repeated"}, loseAnAck(false))
 }
 
 func TestIdempotenceDeduplicates(t *testing.T) {
-	simtest.Run(t, simtest.Config{Topics: config("2").Topics}, loseAnAck(true))
+	simtest.Run(t, simtest.Config{Parallel: true, Topics: config("2").Topics}, loseAnAck(true))
 }

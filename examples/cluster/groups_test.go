@@ -8,7 +8,7 @@ import (
 )
 
 func TestStalledHeartbeatsMovePartitions(t *testing.T) {
-	simtest.Run(t, simtest.Config{Topics: config("2").Topics}, func(c *simtest.Cluster) {
+	simtest.Run(t, simtest.Config{Parallel: true, Topics: config("2").Topics}, func(c *simtest.Cluster) {
 		a := c.GroupConsumer("a", "billing", "orders", simtest.Earliest)
 		b := c.GroupConsumer("b", "billing", "orders", simtest.Earliest)
 		c.Await(simtest.That("one partition each", func() bool { return len(a.Assignment()) == 1 && len(b.Assignment()) == 1 }))

@@ -9,6 +9,7 @@ import (
 	"trial/clock"
 	"trial/internal/program/supervisor"
 	"trial/internal/wiretap"
+	"trial/sim/cluster/run"
 )
 
 // Shortcuts says how much a run in virtual time saves while its programs wait. docs/reference/linux.md lists the shortcuts.
@@ -18,7 +19,7 @@ type Shortcuts int
 const (
 	// SmallShortcuts make no wait longer than 20 ms.
 	SmallShortcuts Shortcuts = iota
-	// AllShortcuts also let idle machines and brokers wake seconds late, and slow down loops without progress.
+	// AllShortcuts also park healthy brokers, let idle machines wake seconds late, and slow down loops without progress.
 	AllShortcuts
 	// NoShortcuts gives each wait its own length.
 	NoShortcuts
@@ -42,7 +43,7 @@ const (
 	longestGap = 7 * time.Second
 	// lateShare is the part of a deadline, or of the time since the latest news, by which something may be late.
 	lateShare = 4
-	// dozeAfter is the time without news after which brokers hold empty fetches longer.
+	// dozeAfter is the time without news after which the network holds empty fetch responses.
 	dozeAfter = time.Second
 	// punctualFor is the beginning of a run in which no machine is idle. The periods of its timers then have their usual
 	// phases at the first faults, so a replay line means the same with and without shortcuts.
@@ -57,11 +58,11 @@ type idle struct {
 	since              time.Duration // the latest news
 	moved              time.Duration // see wiretap.Tap.LastMove
 	operations, faults int64         // see run.Live.Changes
-	dozes              bool          // the brokers
+	dozes              bool          // see dozeAfter
 	holding            []*link
 }
 
-// followNews wakes all that is late after news, and lets the brokers doze without it. It is called after events of the cluster.
+// followNews wakes all that is late after news, and lets the world doze without it. It is called after events of the cluster.
 func (w *World) followNews() {
 	i := &w.idle
 	if !i.on {
@@ -76,13 +77,13 @@ func (w *World) followNews() {
 		what = workElsewhere
 	case w.tap.LastMove() != i.moved || w.jumping:
 	case !i.dozes && now >= max(i.since+dozeAfter, punctualFor):
-		w.doze()
+		i.dozes = true
+		run.Park(w.live.Stage(), clock.Duration(clock.Never))
 		return
 	default:
 		return
 	}
 	i.since, i.moved, i.operations, i.faults, i.dozes = now, w.tap.LastMove(), operations, faults, false
-	w.live.Wake()
 	for _, l := range i.holding {
 		l.n.later(l.release)
 	}
@@ -94,20 +95,6 @@ func (w *World) followNews() {
 		}
 	}
 }
-
-func (w *World) doze() {
-	late := latest
-	for _, n := range w.nodes {
-		if m := n.machine; m != nil {
-			late = min(late, m.mayBeLate())
-		}
-	}
-	w.idle.dozes = true
-	w.live.Doze(clock.Duration(late / brokersShare))
-}
-
-// brokersShare is the part of a machine's leeway that the brokers may use.
-const brokersShare = 3
 
 // pace has the deadlines that the requests of a machine have shown since its start.
 type pace struct {
@@ -201,7 +188,7 @@ func (l *link) holdFor(x *wiretap.Exchange[struct{}]) time.Duration {
 		return 0
 	}
 	now, leeway := w.Now(), m.leeway()
-	d := min((now-w.idle.since)/lateShare, leeway.Late-leeway.Late/brokersShare)
+	d := min((now-w.idle.since)/lateShare, leeway.Late)
 	return leeway.Limit(now, now+d) - now
 }
 

@@ -20,9 +20,6 @@ func SameRequest(a, b []byte) bool {
 	return bytes.Equal(a[8:], b[8:])
 }
 
-// SameResponse reports whether two response frames differ only in the correlation id.
-func SameResponse(a, b []byte) bool { return min(len(a), len(b)) >= 4 && bytes.Equal(a[4:], b[4:]) }
-
 // sessionEpochAt returns the position of the session epoch in a request frame, or 0 if it has none.
 func sessionEpochAt(frame []byte) int {
 	h, _, body, err := SplitRequest(frame)

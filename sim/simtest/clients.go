@@ -94,7 +94,7 @@ func (p *Producer) SendTo(topic string, partition int, key, value string) *Sent 
 func (p *Producer) block(m *Sent) *Sent {
 	returns := func() bool { return !run.SendBlocks(p.p, m.s) }
 	for t := p.c.thread; t != nil && !returns(); {
-		_ = t.until("", p.c.cfg.Limit, returns) // max.block.ms ends the wait
+		_ = t.until("", p.c.cfg.Limit, recheck, returns) // max.block.ms ends the wait
 	}
 	return m
 }

@@ -170,7 +170,7 @@ func (c *Cluster) until(what string, limit time.Duration, cond func() bool) erro
 		return c.live.until(what, limit, cond)
 	}
 	if c.thread != nil {
-		return c.thread.until(what, limit, cond)
+		return c.thread.until(what, limit, recheck, cond)
 	}
 	return c.step(func() error {
 		return c.stage.Await(what, clock.Duration(limit), func() bool {

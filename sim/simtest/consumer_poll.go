@@ -3,6 +3,7 @@ package simtest
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -80,11 +81,17 @@ func (k *consumer) use(format string, args ...any) (leave func()) {
 func (k *consumer) pollOnce(timeout time.Duration, broken bool) *run.Polled {
 	c := k.c
 	p, limit := k.startPoll(timeout), c.cfg.Limit+max(timeout, 0)
-	err := c.until("", limit, func() bool {
+	isOver := func() bool {
 		defer c.own()()
 		k.pollErr = p.Err
 		return p.Done || broken && c.thread != nil && c.thread.stopping
-	})
+	}
+	var err error
+	if t := c.thread; t != nil && slices.Contains(t.members, k) { // only an event of its own process ends the poll
+		err = t.until("", limit, clock.Duration(limit), isOver)
+	} else {
+		err = c.until("", limit, isOver)
+	}
 	if _, late := errors.AsType[*run.LimitError](err); late {
 		c.fatal(c.where(), "Poll of %s has not returned for %v of virtual time: its process is paused", k.g.Name(), limit)
 	}

@@ -218,27 +218,41 @@ func (x *executor) execute(a search.Attempt, run *ran, stop <-chan struct{}) {
 }
 
 // runAndCompare runs an attempt. To check determinism, it reruns every failure and a sample of the passes, and compares the results.
+// One of the two runs is screened.
 func (x *executor) runAndCompare(run *ran, a attempt) {
+	first, second := a, a
+	first.screened, second.screened = !run.in.twice && x.mayScreen(), run.in.twice && x.mayScreen()
 	if x.live {
-		run.outcome = x.exec(a, x.firstFiles(run.in), "")
+		run.outcome = x.exec(first, x.firstFiles(run.in), "")
 	} else {
-		run.outcome = x.run(a, nil, "")
+		run.outcome = x.run(first, nil, "")
 	}
-	if x.repeats() && (run.in.twice || run.key() != "") && !run.endsTest() {
-		second := x.repeat(a, "")
-		if second.key() == noProcess {
-			run.outcome = second
-		} else if second.key() != timedOut { // the first run has its result
-			run.differs = differ(&run.outcome, &second)
-		}
-		if run.differs != "" && run.key() == "" {
-			run.outcome = second
-		}
+	isSample := run.in.twice && run.result.Events < manyEvents
+	if x.needsAllRules(&run.outcome) || x.repeats() && (isSample || run.key() != "") && !run.endsTest() {
+		x.compare(run, x.repeat(second, ""), a)
 	}
 	if run.differs == "" {
 		x.nameUnsimulated(x.testOfRuns(), a, &run.outcome)
 	} else if run.key() != "" && len(run.outside) > 0 {
 		run.fails, run.differs = run.blameRealServers(), ""
+	}
+}
+
+// compare sets the outcome of a run from its first one and a second one. a is their attempt with all rules.
+func (x *executor) compare(run *ran, second outcome, a attempt) {
+	if run.Screened && second.key() != timedOut {
+		run.outcome, second = second, run.outcome
+	}
+	if second.Screened && second.key() != timedOut && differ(&run.outcome, &second) != "" { // a rule may have ended only one of them
+		second = x.repeat(a, "")
+	}
+	if second.key() == noProcess {
+		run.outcome = second
+	} else if second.key() != timedOut { // the first run has its result
+		run.differs = differ(&run.outcome, &second)
+	}
+	if run.differs != "" && run.key() == "" {
+		run.outcome = second
 	}
 }
 

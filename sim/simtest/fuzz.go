@@ -11,6 +11,7 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/escape"
+	"trial/internal/lessgc"
 	"trial/internal/service"
 	"trial/internal/service/coverage"
 	"trial/sim/cluster/plan"
@@ -50,6 +51,7 @@ func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
 		return
 	}
 	defer r.reportTo(f)()
+	defer lessgc.Borrow()()
 	r.prepare(f)
 	x := r.newExecutor(f)
 	startsWorkers := gotest.PrepareFuzzer(f)
@@ -72,7 +74,7 @@ func (r *runner) decode(t *testing.T, seed uint64, choices []byte) input {
 	p, err := r.cfg.guidedPlan(seed, func(from service.Choices) faults.Schedule { return from.Decode(choices) })
 	in := input{attempt: r.attemptOf(p), name: path.Base(t.Name()), err: err}
 	in.must(t)
-	in.twice, in.aims = !r.live && gotest.IsSampled(r.passes), true
+	in.twice, in.aims = !r.live && isSampled(r.passes), true
 	return in
 }
 
@@ -115,7 +117,7 @@ func (x *executor) fuzzInWorker(t *testing.T, seed uint64, choices []byte) {
 	if r.procs != nil {
 		r.procs.deadline = time.Now().Add(fuzzerPatience)
 	}
-	o := r.onceAimed(t, &in.attempt, func() {})
+	o := r.onceAimed(t, &in.attempt, true, func() {})
 	switch key := o.key(); {
 	case key == clientLock || o.skipped:
 	case key == timedOut:

@@ -23,12 +23,13 @@ type input struct {
 	isVariant bool   // of that file; see aimAgain
 	err       error
 	want      string // the key of a failure that ends the run at once
-	twice     bool   // it is repeated although it has passed
+	twice     bool   // it has all rules, and is repeated although it has passed
 
 	isCase     bool   // a regression case from a file or from the baseline, or a variant of one
 	missed     string // of a variant: why the case itself has missed, or ""
 	hitsOthers bool   // a variant with other faults or instances, which can't make up for that
 
+	aimsAtMargin           bool // although it doesn't run twice; see aimed
 	aimsAtSteps, handsOver bool // see failBetweenSteps
 }
 
@@ -83,7 +84,7 @@ func (r *runner) replayed(t testing.TB) (in input, replays bool) {
 
 // String tells inputs apart for the search.
 func (in input) String() string {
-	return fmt.Sprint(in.text(""), in.aims, in.aimsAtSteps, in.handsOver)
+	return fmt.Sprint(in.text(""), in.aims, in.aimsAtMargin, in.aimsAtSteps, in.handsOver)
 }
 
 // planned returns the input as the search has it.

@@ -305,7 +305,7 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 	noDeadline := r.cfg.Situations != "" && a.round.LiftsDeadline()
 	a.plan, a.round = a.shapedPlan(), a.round.WithoutShape()
 	rec := files.record(&opts)
-	opts.Margin = true
+	opts.Margin, opts.Screened = true, a.screened
 	cfg := bubble.Config{Plan: a.plan, Options: opts, Patience: r.cfg.Patience, Clock: r.clock, InOrder: a.inOrder, OwnProcess: runDir != ""}
 	cfg.Limit = time.Hour + 2*lengthOf(a.round) + 16*a.pace + sequence.LastWait + promise.LongestLoopWatch // for the faults, and for the waits after them
 	if r.sink != nil {
@@ -329,6 +329,7 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 		c.rng = rand.New(&lockedSource{src: rand.NewPCG(a.plan.Seed, 1)})
 		_ = b.Do(func(s *cluster.Stage) {
 			c.stage = s
+			c.park()
 			s.OnFault(c.struck)
 			c.saw = promise.Watch(s)
 			c.saw.Rerun = a.rerun

@@ -52,6 +52,7 @@ type order struct {
 	Window     *service.Window
 	Rerun      promise.Rerun
 	Hasty      bool
+	Screened   bool
 	Want       string    // key of a failure that ends the run at once
 	Verbose    string    // value of -test.v for the test
 	Deadline   time.Time // zero if there is none
@@ -110,7 +111,7 @@ func (r *runner) asChild(t *testing.T) {
 		t.Fatal(err)
 	}
 	a.spared, a.tolerance, a.window, a.probe, a.rerun, a.references = o.Spared, o.Tolerance, o.Window, o.Probe, o.Rerun, o.References
-	a.hasty = o.Hasty
+	a.hasty, a.screened = o.Hasty, o.Screened
 	goprogram.Adopt(o.Built)
 	crash, notes := r.create(t, fileCrash), r.create(t, fileNotes)
 	if err := debug.SetCrashOutput(crash, debug.CrashOptions{}); err != nil {

@@ -100,7 +100,7 @@ func (r *runner) here(t *testing.T, a attempt, files artifacts) (o outcome) {
 func (r *runner) exec(a attempt, files artifacts, want string) outcome {
 	o := r.withReferences(a, func(a attempt) outcome {
 		return r.procs.runBuilt(a, order{artifacts: files, Want: want, Spared: a.spared, Tolerance: a.tolerance, Window: a.window, Probe: a.probe,
-			Rerun: a.rerun, Hasty: a.hasty, References: a.references})
+			Rerun: a.rerun, Hasty: a.hasty, Screened: a.screened, References: a.references})
 	}, func(a attempt) outcome { return r.exec(a, artifacts{}, "") })
 	o.live, o.repeats, o.files = true, r.deterministic(), files
 	return r.withoutAccepted(a, o)

@@ -95,7 +95,7 @@ func (r *runner) aimed(a attempt, o *outcome, isSample bool) (attempt, bool) {
 func (x *executor) followUp(first *ran) (next *ran, ok bool) {
 	in := first.in
 	in.twice = false
-	in.attempt, ok = x.aimed(in.attempt, &first.outcome, first.in.twice)
+	in.attempt, ok = x.aimed(in.attempt, &first.outcome, first.in.twice || in.aimsAtMargin)
 	return &ran{in: in}, ok && first.differs == ""
 }
 
@@ -111,15 +111,24 @@ func (o *outcome) takeFollowUp(next *outcome) (replaces bool) {
 }
 
 // onceAimed is once for rapid and the fuzzer. If the aimed power failure fails the run, it is added to the attempt. rewind comes
-// before that run.
-func (r *runner) onceAimed(t testing.TB, a *attempt, rewind func()) outcome {
-	o := r.once(t, *a)
+// before each further run, which needs mayRepeat.
+func (r *runner) onceAimed(t testing.TB, a *attempt, mayRepeat bool, rewind func()) outcome {
+	once := func(a attempt, screens bool) outcome {
+		a.screened = screens && mayRepeat && r.mayScreen()
+		o := r.once(t, a)
+		if a.screened = false; r.needsAllRules(&o) {
+			rewind()
+			o = r.once(t, a)
+		}
+		return o
+	}
+	o := once(*a, !isSampled(r.passes))
 	aimed, ok := r.aimed(*a, &o, false)
 	if !ok {
 		return o
 	}
 	rewind()
-	if next := r.once(t, aimed); o.takeFollowUp(&next) {
+	if next := once(aimed, true); o.takeFollowUp(&next) {
 		*a = aimed
 		return next
 	}

@@ -205,7 +205,7 @@ func TestTheFuzzersFirstInputsShrinkTheISR(t *testing.T) {
 	}
 	for seed, input := range r.cfg.choices(&first).FirstInputs(r.cfg.Seeds) {
 		p, _ := r.cfg.guidedPlan(uint64(seed), func(from service.Choices) faults.Schedule { return from.Decode(input) })
-		if o := r.onceAimed(t, &attempt{plan: p, aims: true}, func() {}); o.key() == losslessKey {
+		if o := r.onceAimed(t, &attempt{plan: p, aims: true}, true, func() {}); o.key() == losslessKey {
 			return
 		}
 	}
@@ -235,7 +235,7 @@ func TestParallelSeedsGiveTheSameResultsAndRepeatASample(t *testing.T) {
 	for _, n := range runs {
 		total += n
 	}
-	if again, other := results(true); !cmp.Equal(runs, again) || text != other || total != 12+3+1 || !strings.HasPrefix(text, "12 runs passed") {
+	if again, other := results(true); !cmp.Equal(runs, again) || text != other || total != 12+2+1 || !strings.HasPrefix(text, "12 runs passed") {
 		t.Errorf("one job: %v\n%s\nthree jobs: %v\n%s", runs, text, again, other)
 	}
 }

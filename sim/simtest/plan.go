@@ -116,8 +116,8 @@ func (x *executor) planRuns() {
 	p.MayKill = x.live && x.repeats() && (len(p.Selection) > 0 || x.cfg.mayKill() && !s.Single)
 	p.Seeds = search.Seeds{Count: s.Count, Least: s.Count, For: s.Time, Draw: func(i int) search.Attempt {
 		in := x.inputOf(s.Seed(i))
-		in.twice, in.aims = i == 0 || !x.live && gotest.IsSampled(i), true
-		in.aimsAtSteps, in.handsOver = i%aimedSeedEvery == 0, i%handoverSeedEvery == 0
+		in.twice, in.aims = i == 0 || !x.live && isSampled(i), true
+		in.aimsAtMargin, in.aimsAtSteps, in.handsOver = !x.live && i == 1, isSampled(i), isSampled(i) && i%handoverSeedEvery == 0
 		return in.planned()
 	}}
 	if len(p.Selection) == 0 {

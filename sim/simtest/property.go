@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"trial/internal/escape"
+	"trial/internal/lessgc"
 	"trial/internal/report/overview"
 	"trial/internal/service/coverage"
 	"trial/sim/internal/gotest"
@@ -36,6 +37,7 @@ func runnerOf(c *property.Case) *runner {
 		r.totals = earlier.(*totals)
 	} else if runDir == "" {
 		begun := time.Now()
+		c.Test.Cleanup(lessgc.Borrow())
 		c.Test.Cleanup(func() {
 			properties.Delete(c.Test)
 			if t, ok := c.Test.(*testing.T); ok && t.Skipped() {
@@ -111,7 +113,7 @@ func (r *runner) runOrRecall(a attempt) outcome {
 	if a.aims = r.live || c.Mark != nil; a.aims && !r.live {
 		rewind = c.Mark()
 	}
-	o := r.onceAimed(c.Test, &a, rewind)
+	o := r.onceAimed(c.Test, &a, a.aims, rewind)
 	isRewound := false
 	o.finding = (r.live || c.Mark != nil) && r.isFinding(a, &o, func(control attempt) outcome {
 		rewind()

@@ -132,6 +132,7 @@ type attempt struct {
 	aims       bool          // a pass may be repeated with a power failure; see aimed
 	references references
 
+	screened     bool // see screen.go
 	recordsSteps bool // only the function's verdict and the faults to aim are wanted, so the brokers' rules are not checked
 
 	rerun promise.Rerun // see runner.explained
@@ -188,6 +189,9 @@ type outcome struct {
 
 // seen is what a complete run tells its verdict and the search.
 type seen struct {
+	Screened, BreaksRule bool
+	Returned             uint64 // see run.Result.HashAtFinish
+
 	Claims   []claim
 	Complete bool // the function has returned nil, so all its checks have run
 	Services int
@@ -297,7 +301,7 @@ func (r *runner) simulate(a attempt, trace io.Writer, files artifacts, want stri
 	go func() {
 		opts := run.RunOptions{Trace: trace}
 		rec := files.record(&opts)
-		opts.Margin, opts.BlackBox = true, a.recordsSteps
+		opts.Margin, opts.Screened = true, a.screened || a.recordsSteps
 		c.open(a, opts)
 		plays := len(c.fails) == 0 && c.stage.Err() == nil
 		defer func() {
@@ -329,6 +333,7 @@ func (c *Cluster) open(a attempt, opts run.RunOptions) {
 	var p plan.Plan
 	p, c.clientFaults = splitFaults(a.plan)
 	c.stage = run.Open(p, opts)
+	c.park()
 	run.TapClients(c.stage)
 	c.saw = promise.Watch(c.stage)
 	c.saw.Rerun = a.rerun
@@ -379,6 +384,7 @@ func (r *runner) cluster(a attempt) *Cluster {
 		topicNames: xslices.Map(r.cfg.Topics, func(t Topic) string { return t.Name }),
 		cfg:        r.cfg, seed: a.plan.Seed, brokers: a.plan.BrokerNames(), rng: rand.New(rand.NewPCG(a.plan.Seed, 1)), script: script{skip: a.skip, limits: a.sizes, waiting: map[string]string{}}, where: locator(r.dirs), sink: r.sink,
 		runner: r, tolerance: a.tolerance, dirs: r.dirs, references: a.references, recordsSteps: a.recordsSteps, hasty: a.hasty,
+		seen: seen{Screened: a.screened},
 	}
 }
 
@@ -455,6 +461,7 @@ func (c *Cluster) ending() {
 // verdict adds the violations that the checkers reported.
 func (c *Cluster) verdict(r *run.Result) {
 	at := clock.Instant(r.Virtual)
+	c.seen.Returned = r.HashAtFinish
 	c.noteUnfired()
 	c.seen.SkippedShares = c.saw.SkippedShares()
 	c.noteWeaknesses(r.Weaknesses)
@@ -464,6 +471,7 @@ func (c *Cluster) verdict(r *run.Result) {
 	case r.Verdict == run.Empty, r.Verdict == run.Exhausted && len(c.fails) > 0: // a loop leaves a long history
 	case len(r.Violations) > 0 && !onlyLost:
 		v := r.Violations[0]
+		c.seen.BreaksRule = true
 		f := failure{v.Rule, v.At, fmt.Sprintf("rule %s: %s", checks.RuleTitle(v.Rule), c.named(v.Reason))}
 		if v.Rule == panicRule && c.cfg.Engine != nil {
 			f.text += "\n  " + strings.Join(v.Events, "\n  ") // its stack
@@ -500,7 +508,11 @@ func (c *Cluster) nothingWritten() string {
 
 // differ describes the difference between two runs of one attempt, or returns "".
 func differ(a, b *outcome) string {
-	if a.result.Hash == b.result.Hash && a.result.Events == b.result.Events && a.key() == b.key() && slices.Equal(a.script.calls, b.script.calls) {
+	sameEvents := a.result.Hash == b.result.Hash && a.result.Events == b.result.Events
+	if a.Screened != b.Screened { // the final checks take different times
+		sameEvents = a.Returned == b.Returned
+	}
+	if sameEvents && a.key() == b.key() && slices.Equal(a.script.calls, b.script.calls) {
 		return ""
 	}
 	s := engineLimits(a.result.Plan.Engine, a.result.Notes) + "the test is not deterministic: two runs with one seed differ, so a failure cannot be replayed"

@@ -205,7 +205,7 @@ func TestTheTestingTReportsItsSeed(t *testing.T) {
 	} {
 		cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^"+x.test+"ReportsToT$")
 		cmd.Env = append(os.Environ(), "REPORT="+x.mode, "SIM_SEED=fixed", "SIM_RUNS=")
-		out, _ := cmd.CombinedOutput() // the output has the verdict
+		out, _ := cmd.CombinedOutput()                                                                  // the output has the verdict
 		if !regexp.MustCompile(`(?s)`+x.want).Match(out) || strings.Count(string(out), ": first") > 2 { // before and after shrinking
 			t.Errorf("%s %s: want %s in\n%s", x.test, x.mode, x.want, out)
 		}

@@ -36,22 +36,23 @@ func (x *executor) shrinkFirst(in *input, found *search.Outcome) shrinking {
 // changes the faults of the plan and those of the function; for Live also the order of
 // goroutines and the sizes that the function chose. The result does not depend on the machine.
 func (x *executor) shrink(found *search.Outcome) (attempt, shrinking) {
-	hasty := ranOf(found).WaitedInVain
-	small, how := x.shrinkWith(found, hasty)
-	if !hasty || how.runs <= 0 {
+	run := ranOf(found)
+	quick := run.in.attempt
+	quick.hasty, quick.screened = run.WaitedInVain, !x.cfg.testsBrokers() && !run.BreaksRule && len(run.Weaknesses) == 0
+	small, how := x.shrinkFrom(found, quick)
+	small.hasty, small.screened = false, false
+	if !quick.hasty && !quick.screened || how.runs <= 0 {
 		return small, how
 	}
-	small.hasty = false
 	if confirmed := x.repeat(small, found.Key); confirmed.key() == found.Key {
 		return small, how
 	}
-	return x.shrinkWith(found, false) // with those faults the record is only late
+	return x.shrinkFrom(found, run.in.attempt) // with those faults the record is only late, or a rule explains its fate
 }
 
-func (x *executor) shrinkWith(found *search.Outcome, hasty bool) (attempt, shrinking) {
+func (x *executor) shrinkFrom(found *search.Outcome, start attempt) (attempt, shrinking) {
 	run := ranOf(found)
-	s := &shrinker{r: x.runner, found: found, own: run.script.count, best: run.in.attempt}
-	s.best.hasty = hasty
+	s := &shrinker{r: x.runner, found: found, own: run.script.count, best: start}
 	var how shrinking
 	var progress shrinkProgress
 	progress.begin()

@@ -3,6 +3,7 @@ package simtest
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -66,13 +67,8 @@ func TestAUsersTest(t *testing.T) {
 		c.Must(c.DeleteTopic("bills"))
 		c.Check(c.DeleteTopic("bills") != nil, "bills was deleted twice")
 	})
-	for seed, n := range runs {
-		if n != 2 {
-			t.Errorf("%#x ran %d times", seed, n)
-		}
-	}
-	if len(runs) != 2 {
-		t.Errorf("%d seeds ran", len(runs))
+	if got := slices.Sorted(maps.Values(runs)); !slices.Equal(got, []int{1, 2}) { // the first seed checks determinism
+		t.Errorf("the seeds ran %v times", got)
 	}
 }
 

@@ -21,8 +21,7 @@ import (
 // a handover.
 
 const (
-	aimedSeedEvery    = 10 // of the seeds
-	handoverSeedEvery = 20 // a multiple of that
+	handoverSeedEvery = 20 // of the seeds; it must be sampled, too
 	mostGaps          = 12 // for one such seed
 )
 
@@ -134,7 +133,9 @@ func (x *executor) failBetweenSteps(a search.Attempt, passed *ran, isOver func()
 		if isOver() {
 			break
 		}
-		if o := x.repeat(in.attempt, ""); o.key() != "" {
+		screened := in.attempt
+		screened.screened = true
+		if o := x.repeat(screened, ""); o.key() != "" {
 			failed := &ran{in: in}
 			x.execute(a, failed, nil)
 			return failed

@@ -27,6 +27,8 @@ type thread struct {
 	ready   func() bool // whether it can continue; nil if it can
 	request func()      // what the goroutine of the simulation does for it next; may be nil
 
+	quickSteps int // effects since the latest one that was an event
+
 	starting bool // a client
 	stopping bool // it ends in its present or next Poll
 	stopped  bool // it has done so, and runs its deferred calls
@@ -153,15 +155,20 @@ func (t *thread) outside(f func()) {
 	t.yield(nil)
 }
 
-// atEffect is the moment before or after an effect.
+// mostQuickSteps lets time pass in a loop that has nothing but effects.
+const mostQuickSteps = 1000
+
+// atEffect is the moment before or after an effect. It needs an event only if a fault awaits it.
 func (t *thread) atEffect(when faults.Moment) {
 	t.c.checkGoroutine()
 	if when == faults.Before {
 		t.c.noteStep(faults.CallRequest)
 	}
-	t.outside(func() {
-		run.Reached(t.c.stage, t.replica.name, faults.RequestFault{When: when, Kind: faults.CallRequest})
-	})
+	moment := faults.RequestFault{When: when, Kind: faults.CallRequest}
+	if t.quickSteps++; t.dead || t.quickSteps > mostQuickSteps || run.AwaitsAt(t.c.stage, t.replica.name, moment) {
+		t.quickSteps = 0
+		t.outside(func() { run.Reached(t.c.stage, t.replica.name, moment) })
+	}
 }
 
 // atPoll ends the main function during a clean stop, as WakeupException does in Java.
@@ -181,12 +188,12 @@ func (t *thread) sleep(d time.Duration) {
 // recheck is the longest time after which a process notices a condition that no event of its own has made true.
 const recheck = 250 * clock.Millisecond
 
-// until is Cluster.until for a thread.
-func (t *thread) until(what string, limit time.Duration, cond func() bool) error {
+// until is Cluster.until for a thread. It checks the condition after each event of its process, and at the given interval.
+func (t *thread) until(what string, limit time.Duration, every clock.Duration, cond func() bool) error {
 	end, met := t.c.now().Add(clock.Duration(limit)), false
 	over := func() bool {
 		met = cond()
-		t.host.WakeAt(min(end, t.c.now().Add(recheck)))
+		t.host.WakeAt(min(end, t.c.now().Add(every)))
 		return met || t.c.now() >= end
 	}
 	hasCallback := func(k *consumer) bool { return k.attended && k.hasCallback() }
@@ -229,7 +236,7 @@ func (c *Cluster) result(a *run.Asked) {
 func (c *Cluster) block(call string, done func() bool) {
 	t := c.thread
 	for t != nil && !done() {
-		_ = t.until("", c.cfg.Limit, done)
+		_ = t.until("", c.cfg.Limit, recheck, done)
 	}
 	if t == nil {
 		c.must(c.until("the end of the "+call, max(c.cfg.Limit, closePatience), func() bool {

@@ -22,6 +22,8 @@ type totals struct {
 	claims     []claim // the first one of each name
 	passes     int
 	weak       weakPasses
+	complete   int // passes with all rules
+	screening  screening
 	emptyCases int    // passed cases of rapid that had no records
 	firstSeed  uint64 // the seed of the first run that passed
 	occurred   tally
@@ -74,6 +76,9 @@ func (r *runner) passed(t testing.TB, a attempt, o *outcome) {
 	}
 	r.passes++
 	r.weak.add(o)
+	if !o.Screened {
+		r.complete++
+	}
 	r.ignored.addRun(&a.plan, o)
 	r.account.AddStated(ruling(o.Claims, min(len(a.plan.Faults)+len(a.round), 1)))
 	for _, x := range o.Claims {
@@ -140,6 +145,9 @@ func (x *executor) passText() string {
 		if p.Records.Checked > 0 {
 			text += fmt.Sprintf("\nchecked: %s, on %s", p.Promise, count(p.Records.Checked, "record"))
 		}
+	}
+	if x.complete < x.passes {
+		text += fmt.Sprintf("\nchecked: the clients' history in every run, and all rules about the brokers' internals in %d", x.complete)
 	}
 	text += x.durabilityText() + x.acceptedText()
 	for _, n := range xslices.Filter(x.notes(), func(n verdict.Note) bool { return !n.Verbose }) {

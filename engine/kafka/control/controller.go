@@ -75,6 +75,7 @@ func newController(n *Node) *controller {
 	c := &controller{n: n, h: n.h, cfg: &n.cfg, placementStream: n.h.Stream("placement"), topicIDStream: n.h.Stream("topic-ids")}
 	c.staleTimer.Class, c.staleTimer.Fire = timers.BrokerSession, c.fenceStaleBrokers
 	c.idleTimer.Class, c.idleTimer.Fire = timers.NoOpRecord, c.writeNoOp
+	c.staleTimer.Parks, c.idleTimer.Parks = true, true
 	c.balanceTimer.Class, c.balanceTimer.Fire = timers.LeaderBalance, c.onBalance
 	c.uncleanTimer.Class, c.uncleanTimer.Fire = timers.UncleanElection, c.onUncleanCheck
 	c.tokenTimer.Class, c.tokenTimer.Fire = timers.TokenExpiration, c.removeExpiredTokens

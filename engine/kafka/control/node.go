@@ -3,6 +3,7 @@ package control
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/control/quorum"
@@ -110,6 +111,9 @@ func (n *Node) QuorumLevel() int16 { return n.q.Level() }
 
 // QuorumMetrics returns the metrics of this member of the quorum.
 func (n *Node) QuorumMetrics() quorum.Metrics { return n.q.Metrics() }
+
+// InTouch is quorum.Member.InTouch.
+func (n *Node) InTouch(since clock.Instant) bool { return n.q.InTouch(since) }
 
 // Role is the node's role in the quorum.
 func (n *Node) Role() quorum.Role { return n.q.Role() }

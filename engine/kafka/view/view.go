@@ -41,12 +41,3 @@ type EpochStart struct {
 	Epoch int32
 	Start int64
 }
-
-// IsRoutine reports whether a fact is one that an idle cluster repeats, with its fetches and heartbeats.
-func IsRoutine(fact any) bool {
-	switch fact.(type) {
-	case *FollowerFetched, BrokerContact, ReplicaDirs, GroupMemberSeen, GroupMemberConfirmed:
-		return true
-	}
-	return false
-}

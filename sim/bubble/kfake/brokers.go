@@ -14,6 +14,7 @@ import (
 	"trial/internal/traceback"
 	"trial/sim/bubble"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // brokers are the brokers of a cluster: simulated ones in a synctest bubble, and real ones elsewhere.
@@ -54,11 +55,11 @@ func simulate(c *config) (*simulated, error) {
 	for _, name := range slices.Sorted(maps.Keys(partitions)) {
 		p.Topics = append(p.Topics, plan.Topic{Name: name, Partitions: partitions[name], Replicas: int32(min(3, c.brokers))})
 	}
-	sim, err := bubble.Join(bubble.Config{Plan: p, Limit: longestTest})
+	sim, err := bubble.Join(bubble.Config{Plan: p, Limit: longestTest, Options: run.RunOptions{Screened: true}})
 	if err != nil {
 		return nil, fmt.Errorf("kfake: %w", err)
 	}
-	return &simulated{sim}, nil
+	return &simulated{sim}, sim.Do(func(s *run.Stage) { run.Park(s, 0) })
 }
 
 // longestTest is the virtual time after which a test counts as stuck.

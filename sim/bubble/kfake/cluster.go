@@ -160,7 +160,7 @@ func (c *Cluster) Simulation() *bubble.Cluster {
 	return nil
 }
 
-// Close shuts down the cluster and closes all connections. It panics if the brokers violated one of Trial's invariants.
+// Close shuts down the cluster and closes all connections. It panics if a broker has panicked.
 func (c *Cluster) Close() {
 	c.closing.Do(func() {
 		close(c.closed)

@@ -109,10 +109,12 @@ func (t *translation) value(v reflect.Value) {
 }
 
 func (t *translation) fields(v reflect.Value) {
+	var hasHost, hasResource bool
 	for i := range v.NumField() {
-		f := v.Field(i)
+		f, name := v.Field(i), v.Type().Field(i).Name
+		hasHost, hasResource = hasHost || name == "Host", hasResource || name == "ResourceType"
 		switch {
-		case !idFields[v.Type().Field(i).Name]:
+		case !idFields[name]:
 			t.value(f)
 		case f.Kind() == reflect.Int32:
 			t.id(f)
@@ -124,8 +126,12 @@ func (t *translation) fields(v reflect.Value) {
 			t.value(f)
 		}
 	}
-	t.address(v)
-	t.resource(v)
+	if hasHost {
+		t.address(v)
+	}
+	if hasResource {
+		t.resource(v)
+	}
 }
 
 // id translates an id, but not -1 for no broker.

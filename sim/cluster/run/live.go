@@ -147,12 +147,6 @@ func (l *Live) Changes() (operations, faultEvents int64) {
 	return l.s.run.History.Ops(), l.s.run.faultEvents
 }
 
-// Doze is world.Cluster.Doze.
-func (l *Live) Doze(most clock.Duration) { l.s.run.Doze(most) }
-
-// Wake ends Doze.
-func (l *Live) Wake() { l.s.run.Wake() }
-
 // Call runs f as an event of a guest. It returns false if the guest is not running.
 func (l *Live) Call(guest int, f func(h engine.Host)) bool {
 	return l.s.run.Call(world.GuestID(guest), f)

@@ -13,6 +13,11 @@ func AwaitsMoment(s *Stage, machine string) bool {
 	return s.inj.AwaitsRequest(machine) || s.run.inj != nil && s.run.inj.AwaitsRequest(machine)
 }
 
+// AwaitsAt reports whether a fault waits for one moment of a guest.
+func AwaitsAt(s *Stage, machine string, moment faults.RequestFault) bool {
+	return s.inj.AwaitsAt(machine, moment) || s.run.inj != nil && s.run.inj.AwaitsAt(machine, moment)
+}
+
 // Awaited returns the moments of a guest for which faults wait.
 func Awaited(s *Stage, machine string) []faults.RequestFault {
 	if s.run.inj == nil {

@@ -27,11 +27,13 @@ const (
 
 // Result is the result of a run.
 type Result struct {
-	Plan       plan.Plan
-	Hash       uint64
-	Verdict    Verdict
-	Violations []checks.Violation
-	Note       string // reason of the verdicts stuck, empty, exhausted and nondeterministic
+	Plan plan.Plan
+	Hash uint64
+	// HashAtFinish is the trace hash when Stage.Finish was called. Unlike Hash, it doesn't depend on RunOptions.Screened.
+	HashAtFinish uint64
+	Verdict      Verdict
+	Violations   []checks.Violation
+	Note         string // reason of the verdicts stuck, empty, exhausted and nondeterministic
 	// Precursor names an event before the first violation that often misleads the checkers: an allowed loss, corrupt
 	// bytes, a reused topic name or a known weakness of Kafka. It is empty if there was none.
 	Precursor string

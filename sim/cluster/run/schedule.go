@@ -29,6 +29,9 @@ func (r *run) schedule(list faults.Schedule) {
 // onFault writes the start and the end of a fault into the trace.
 func (r *run) onFault(f faults.Fault, nodes []string, skipped string, ended bool) {
 	r.own.note(r.Plan, &f, skipped)
+	if r.parking.allowed && skipped == "" && !ended && r.hitsBrokers(&f) {
+		r.awakeUntil(r.Now().Add(f.Longest() + f.By))
+	}
 	r.o.Spans.struck(Struck{r.Now(), f, nodes, skipped, ended})
 	if r.o.OnFault != nil {
 		r.o.OnFault(Struck{r.Now(), f, nodes, skipped, ended})

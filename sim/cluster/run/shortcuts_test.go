@@ -2,11 +2,9 @@ package run
 
 import (
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
 
-	"trial/checks"
 	"trial/client"
 	"trial/clock"
 	"trial/sim/cluster/world"
@@ -51,19 +49,15 @@ func TestShortcutsForIdleTimeChangeNoRun(t *testing.T) {
 		if !reflect.DeepEqual(a.History.Events, b.History.Events) || !reflect.DeepEqual(a.UseOf("reader"), b.UseOf("reader")) || !reflect.DeepEqual(a.Errors(), b.Errors()) {
 			t.Errorf("%s: the tap has seen something else without shortcuts", fault)
 		}
-		checked := func(r Result) int64 {
-			return r.Evaluations[slices.IndexFunc(r.Evaluations, func(e checks.Evaluation) bool { return e.Rule == "R6" })].Evaluated
-		}
-		if checked(got) > checked(want)*4/5 {
-			t.Errorf("%s: %d fetches were checked, and %d without shortcuts", fault, checked(got), checked(want))
-		}
 	}
 }
 
-func TestAnIdleBrokerIsStillInspected(t *testing.T) {
+func TestAParkedBrokerIsStillInspected(t *testing.T) {
 	s := idle(t, 1, RunOptions{})
+	Park(s, 0)
+	ok(t, s.RunFor(5*clock.Second))
 	world.BrokerOf(s.run.Cluster, 2).Image().Topic("t").Partition(0).Replicas = nil
-	if err := s.RunFor(idleInspection + clock.Second); err == nil || !strings.Contains(err.Error(), "t-0: the registration") {
+	if err := s.RunFor(5 * clock.Second); err == nil || !strings.Contains(err.Error(), "t-0: the registration") {
 		t.Errorf("the damage gave %v", err)
 	}
 }

@@ -225,6 +225,11 @@ func (s *Stage) Fault(line string) error {
 	if err := plan.CheckClasses(f); err != nil {
 		return fmt.Errorf("fault %q: %w", line, err)
 	}
+	defer func() {
+		if s.inj.AwaitsInternals(0) {
+			s.run.awakeUntil(s.Now())
+		}
+	}()
 	if f.Anchored() {
 		return s.addTriggered(f)
 	}
@@ -440,6 +445,7 @@ func (s *Stage) Finish() Result {
 	if s.finished {
 		return s.result
 	}
+	hash := s.run.Hash()
 	if s.err == nil && !s.run.Frozen() { // frozen brokers would miss all deadlines of a recovery
 		s.endFaults()
 		s.run.conclude()
@@ -447,6 +453,7 @@ func (s *Stage) Finish() Result {
 	s.run.manualFaults += s.inj.Injected()
 	s.finished = true
 	s.result = s.run.result()
+	s.result.HashAtFinish = hash
 	return s.result
 }
 

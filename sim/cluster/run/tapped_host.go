@@ -96,7 +96,7 @@ func (t *tappedHost) before(id engine.ConnID, frame []byte) (moment faults.Reque
 		return moment, false
 	}
 	moment = faults.RequestFault{When: faults.Before, Kind: faults.RequestKind(wiretap.StepOf(frame))}
-	return moment, moment.Kind != "" && slices.ContainsFunc(Awaited(t.s, t.node.Name), func(m faults.RequestFault) bool { return m.Matches(moment) })
+	return moment, moment.Kind != "" && AwaitsAt(t.s, t.node.Name, moment)
 }
 
 func (t *tappedHost) send(id engine.ConnID, b *engine.Buf) {

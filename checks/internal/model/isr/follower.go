@@ -65,7 +65,21 @@ func (l *leader) onFetch(fetch *view.FollowerFetched) {
 // onIdled catches up on fetches at the log end that had no facts.
 func (l *leader) onIdled(idled *view.FollowerIdled) {
 	if f := l.follower(idled.Follower); f != nil && f.offset == l.end {
-		f.caughtUpAt, f.fetchedAt = clock.Instant(idled.Until), clock.Instant(idled.Until)
+		f.fetchedAt = clock.Instant(idled.Until).Add(l.parked)
+		f.caughtUpAt = f.fetchedAt
+	}
+}
+
+// OnUnparked moves the fetches of all followers, whose lag has not grown for some time.
+func (m *Model) OnUnparked(now clock.Instant, d clock.Duration) {
+	m.parked += d
+	for _, p := range m.inOrder {
+		for _, l := range p.leaders {
+			for i := range l.followers {
+				f := &l.followers[i]
+				f.fetchedAt, f.caughtUpAt = min(f.fetchedAt.Add(d), now), min(f.caughtUpAt.Add(d), now)
+			}
+		}
 	}
 }
 

@@ -44,7 +44,8 @@ type Model struct {
 	owing    []*leader // they must act at the current instant
 	now      clock.Instant
 	nextScan clock.Instant
-	fact     engine.Fact // that is being checked; nil for a deadline
+	parked   clock.Duration // by which the times in facts lag
+	fact     engine.Fact    // that is being checked; nil for a deadline
 	blamed   int32
 }
 

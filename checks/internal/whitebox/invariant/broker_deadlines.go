@@ -67,6 +67,14 @@ func (c *Checker) onBrokerContact(n int, f *view.BrokerContact) {
 	}
 }
 
+// OnUnparked moves the heartbeats of the brokers, whose sessions have not aged for some time.
+func (c *Checker) OnUnparked(now clock.Instant, d clock.Duration) {
+	for i := range c.nodes {
+		x := &c.nodes[i].contact
+		x.last, x.heartbeat = min(x.last.Add(d), now), min(x.heartbeat.Add(d), now)
+	}
+}
+
 // fenceLimit is broker.session.timeout.ms and the interval at which the controller checks it (maybeFenceStaleBroker).
 func (c *Checker) fenceLimit() clock.Duration { return c.cfg.Timeouts.BrokerSession*9/8 + pace.Slack }
 

@@ -74,7 +74,7 @@ func (m *Member) onFetchRequest(c Responder, req *kmsg.FetchRequest) {
 		m.respondToFetch(w)
 		return
 	}
-	w.timer.Class, w.timer.Fire = timers.FetchPurgatory, func() { m.expire(w) }
+	w.timer.Class, w.timer.Fire, w.timer.Parks = timers.FetchPurgatory, func() { m.expire(w) }, replicaOf(req) >= 0
 	m.leading.waitingFetches = append(m.leading.waitingFetches, w)
 	m.h.SetTimer(&w.timer, now.Add(min(clock.Ms(int64(req.MaxWaitMillis)), m.cfg.FetchMaxWait)))
 }

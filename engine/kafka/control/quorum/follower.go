@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
@@ -18,9 +19,10 @@ import (
 // fetch again. Only one request is in flight at a time.
 type following struct {
 	inFlight       bool
-	fetched        bool // the leader has answered a fetch in this epoch: pre-votes are rejected
-	leaderResigned bool // the leader has ended its epoch
-	failures       int  // failed fetches in a row
+	fetched        bool          // the leader has answered a fetch in this epoch: pre-votes are rejected
+	leaderResigned bool          // the leader has ended its epoch
+	failures       int           // failed fetches in a row
+	answered       clock.Instant // the latest fetch
 	leaderHW       int64
 	retry          engine.Timer
 	updateTimer    engine.Timer // delay before voterUpdateRequest is sent to the leader
@@ -114,6 +116,11 @@ func (m *Member) fetch() {
 	})
 }
 
+// InTouch reports whether the member leads, or its leader has answered a fetch after an instant and none has failed since.
+func (m *Member) InTouch(since clock.Instant) bool {
+	return m.Leading() || m.role == Follower && m.following.failures == 0 && m.following.answered > since
+}
+
 // fetchRequest returns the next fetch request. It is valid until the next call.
 func (m *Member) fetchRequest() *kmsg.FetchRequest {
 	req := &m.fetches.request
@@ -148,7 +155,7 @@ func (m *Member) onFetched(from string, r *kmsg.FetchResponse) bool {
 	if m.role != Follower || from != m.leaderAddr {
 		return m.maybeTransition(m.epoch, p.CurrentLeader.LeaderID, from) // an observer has found the leader of its epoch
 	}
-	m.following.fetched, m.following.failures = true, 0
+	m.following.fetched, m.following.failures, m.following.answered = true, 0, m.h.Now()
 	m.armFetchTimeout()
 	if p.SnapshotID.EndOffset >= 0 {
 		m.needSnapshot(SnapshotID{p.SnapshotID.EndOffset, p.SnapshotID.Epoch})

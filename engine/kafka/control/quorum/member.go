@@ -113,6 +113,7 @@ func New(h engine.Host, cfg Config, log *plog.Log) *Member {
 	m.resigning.retry.Class, m.resigning.retry.Fire = timers.QuorumRetry, m.sendEndRequests
 	m.leading.beginTimer.Class, m.leading.beginTimer.Fire = timers.BeginQuorumEpoch, m.onBeginTimer
 	m.leading.checkQuorumTimer.Class, m.leading.checkQuorumTimer.Fire = timers.CheckQuorum, m.onCheckQuorum
+	m.timer.Parks, m.leading.beginTimer.Parks, m.leading.checkQuorumTimer.Parks = true, true, true
 	m.leading.resignTimer.Class, m.leading.resignTimer.Fire = timers.Deferred, m.resignIfRemoved
 	m.following.updateTimer.Class, m.following.updateTimer.Fire = timers.VoterChange, m.onVoterUpdateTimer
 	m.cleaning.Class, m.cleaning.Fire = timers.MetadataCleaning, m.clean

@@ -108,6 +108,7 @@ func (c *Conn) arm() {
 	for i := range c.waiting {
 		at = min(at, c.waiting[i].deadline)
 	}
+	_, c.timer.Parks = c.waiting[0].req.(*kmsg.FetchRequest)
 	if !c.timer.Armed() || c.timer.Host.At != at {
 		c.h.SetTimer(&c.timer, at)
 	}

@@ -140,6 +140,16 @@ func (p *Partition) StaysAtEnd(id int32) bool {
 // time of its last request.
 func (p *Partition) SkipFetches(id int32, at *clock.Instant) { p.follower(id).skippedAt = at }
 
+// FollowersAtEnd reports whether each follower of a leader has all records, and has fetched after an instant.
+func (p *Partition) FollowersAtEnd(since clock.Instant) bool {
+	for i := range p.followers {
+		if f := &p.followers[i]; f.leo != p.log.End() || f.fetchedAt <= since && (f.skippedAt == nil || *f.skippedAt <= since) {
+			return false
+		}
+	}
+	return true
+}
+
 // FetchedAtEnd stores the time of the last of these fetches, which had the arguments a. The log may have
 // grown since.
 func (p *Partition) FetchedAtEnd(a *FetchArgs, leaderEpoch int32, at *clock.Instant) {
