@@ -88,7 +88,7 @@ const (
 // warnings are the kinds of mistakes in runs that have kept their promises.
 var warnings = []identity.Symptom{Misplaced, Incomplete, identity.Symptom(exits.Crash), identity.Symptom(exits.HangingStop), identity.Symptom(exits.Standstill),
 	identity.Symptom(exits.NeedlessExit), identity.Symptom(exits.DataRace), identity.Symptom(exits.Duplicates), identity.Symptom(exits.SideLoss),
-	identity.Symptom(exits.MissingOutput), identity.Symptom(exits.PhantomInput), identity.Symptom(exits.StuckCommit)}
+	identity.Symptom(exits.MissingOutput), identity.Symptom(exits.PhantomInput), identity.Symptom(exits.StuckCommit), identity.Symptom(exits.SplitKey)}
 
 // IsWeakness reports whether one of Kafka's weaknesses has caused the failure.
 func (e Entry) IsWeakness() bool { return weakness.Kind(e.Known).Row().Kind != "" }

@@ -22,7 +22,7 @@ var (
 		"hanging-stop": "hangs during graceful shutdown", "standstill": "stalls for too long", "exit": "exits needlessly", "data-race": "has a data race",
 		"avoidable-duplicates": "duplicates outputs needlessly", "unguarded-loss": "loses outputs that no guarantee covers",
 		"missing-output": "omits outputs under faults", "phantom-input": "processes input that no producer sent", "stuck-commit": "stops committing a partition",
-		"not-linearizable": "is not linearizable",
+		"split-key": "writes the outputs of one key to several partitions", "not-linearizable": "is not linearizable",
 	}
 	causeWords = map[identity.Cause]string{
 		Dropped:                       "it drops them after an error",

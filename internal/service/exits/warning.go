@@ -22,6 +22,7 @@ const (
 	MissingOutput Kind = "missing-output"       // the subject is the name of the outputs
 	PhantomInput  Kind = "phantom-input"        // likewise
 	StuckCommit   Kind = "stuck-commit"         // the subject is the input topic
+	SplitKey      Kind = "split-key"            // the subject is the output topic
 )
 
 // Warning is a bug that has broken no promise, because Trial has restarted or killed the program, or ended a fault.

@@ -15,7 +15,7 @@ import (
 // Audit checks the offset commits of a run that has kept its guarantees. It finds damage that loses no record:
 //
 //   - offsets that stay behind finished records ([Audit.AwaitCommits])
-//   - a commit that moves back a partition of another member ([Audit.StaleCommits])
+//   - a commit that moves a partition back, unless its owner has seeked there ([Audit.StaleCommits])
 //   - duplicates that no fault forced on the service ([Audit.Duplicates])
 type Audit struct {
 	Witness *Witness
@@ -45,7 +45,7 @@ type groupCommits struct {
 	owners    map[wiretap.Partition]*ledger.ClientEvent // the latest assignment, until it ends
 	readers   []*partitionReader
 	advances  []advance
-	stale     []Suspicion
+	stale     []staleSuspicion
 
 	readerOf     map[worker]*partitionReader
 	input, moved map[string]time.Duration // when each machine last got a record, and when its assignment last changed
@@ -56,6 +56,19 @@ type partitionReader struct {
 	worker
 	// uncommitted are its deliveries since its latest assignment, after its latest commit.
 	uncommitted []delivery
+	// reached is where it began to read, or its highest commit, unless it has seeked back since.
+	reached int64
+	// starts says that it has not fetched since its assignment, and seeked that it has not committed since a seek.
+	starts, seeked bool
+}
+
+// staleSuspicion is a commit that has moved a partition back.
+type staleSuspicion struct {
+	Suspicion
+	from int64
+	// open is the reader whose next fetch may still show that it has seeked, or nil. unproven says that it has not caught up yet.
+	open     *partitionReader
+	unproven bool
 }
 
 // delivery is a record that a partitionReader has got. A long run has too many to keep their events.
@@ -80,17 +93,19 @@ type advance struct {
 
 // groups reads the commits and assignments of each group, and if asked its deliveries.
 func (a Audit) groups(withDeliveries bool) []*groupCommits {
-	all := a.Witness.EventsOf(history.CommitInvoked, history.Assigned, history.Revoked, history.Lost)
+	all := a.Witness.EventsOf(history.CommitInvoked, history.Assigned, history.Revoked, history.Lost, history.Positioned)
 	events := all.Where(func(e *ledger.ClientEvent) bool { return !e.Shared })
 	var names []string
 	members := map[string][]string{}
 	for _, e := range events {
-		if slices.Contains(a.Machines, e.Machine) {
+		if e.Kind != history.Positioned && slices.Contains(a.Machines, e.Machine) {
 			names, members[e.Group] = xslices.AppendNew(names, e.Group), xslices.AppendNew(members[e.Group], e.Machine)
 		}
 	}
 	return xslices.Map(names, func(name string) *groupCommits {
-		g, rest := newGroupCommits(name), events.Where(func(e *ledger.ClientEvent) bool { return e.Group == name })
+		g, rest := newGroupCommits(name), events.Where(func(e *ledger.ClientEvent) bool {
+			return e.Group == name || e.Kind == history.Positioned && slices.Contains(members[name], e.Machine) // a fetch names no group
+		})
 		if withDeliveries {
 			rest = g.readDeliveries(a.Witness.Tap, members[name], rest)
 		}
@@ -132,12 +147,16 @@ func (g *groupCommits) reader(k worker) *partitionReader {
 	return r
 }
 
-// read applies a commit or a change of the assignment.
+// read applies a commit, a new position or a change of the assignment.
 func (g *groupCommits) read(e *ledger.ClientEvent) {
 	r := g.reader(worker{e.Machine, e.In})
-	if e.Kind != history.CommitInvoked {
+	if e.Kind == history.Positioned {
+		g.position(r, e.Offset)
+		return
+	} else if e.Kind != history.CommitInvoked {
 		g.move(e)
-		r.uncommitted, g.moved[e.Machine] = nil, e.At
+		g.close(r, e)
+		r.uncommitted, r.starts, g.moved[e.Machine] = nil, true, e.At
 		return
 	}
 	if g.asked[e.In] = e.Offset; e.Done == 0 {
@@ -147,7 +166,7 @@ func (g *groupCommits) read(e *ledger.ClientEvent) {
 	if moved := g.moved[e.Machine]; below > 0 && (moved == 0 || e.At > moved+onRebalance) {
 		g.advances = append(g.advances, advance{e, below, r.uncommitted[0].at, g.input[e.Machine]})
 	}
-	g.checkOwner(e)
+	g.checkCommit(r, e)
 	r.uncommitted, g.committed[e.In] = r.uncommitted[below:], e
 }
 
@@ -165,30 +184,69 @@ func (g *groupCommits) move(e *ledger.ClientEvent) {
 	}
 }
 
-// checkOwner notes a confirmed commit that sets back what another member has committed. An owner may rewind its own partition, and
-// consumers that assign partitions themselves have no owner.
-func (g *groupCommits) checkOwner(e *ledger.ClientEvent) {
-	owner, before := g.owners[e.In], g.committed[e.In]
-	isSender := func(x *ledger.ClientEvent) bool { return x.Machine == e.Machine && (x.Why == e.Why || e.Why == "") } // Why is the member id
-	if owner == nil || before == nil || isSender(owner) || isSender(before) || before.Done > e.At || e.Offset >= before.Offset {
+// position notes that a reader fetches from another offset. After a seek, it may commit what it reads again.
+func (g *groupCommits) position(r *partitionReader, offset int64) {
+	if r.starts {
+		r.reached, r.starts = offset, false
 		return
 	}
-	partition := fmt.Sprintf("%s-%d", e.In.Topic, e.In.Number)
-	g.stale = append(g.stale, Suspicion{Service: ServiceOf(e.Machine), Subject: string(staleCommit), At: e.At, Committer: e.Machine,
-		Headline: fmt.Sprintf("%s committed %s, which it doesn't own, and moved the offset of group %s back from %d to %d", e.Machine, partition, g.name, before.Offset, e.Offset),
-		Details: []string{
-			fmt.Sprintf("%s  %s was assigned %s", When(owner.At), owner.Machine, partition),
-			fmt.Sprintf("%s  %s committed offset %d", When(before.At), before.Machine, before.Offset),
-			fmt.Sprintf("%s  %s committed offset %d", When(e.At), e.Machine, e.Offset),
-			"Kafka accepts such a commit, so the next rebalance can repeat these records. Forget a partition's offsets when it is revoked or lost.",
-		}})
+	r.reached, r.seeked = min(r.reached, offset), true
+	g.stale = slices.DeleteFunc(g.stale, func(x staleSuspicion) bool { return x.open == r && offset < x.from })
 }
 
-// StaleCommits returns the first commit of each group by which a member moved back a partition that it didn't own.
+// close notes that no later seek explains a reader's commits: it has lost the partition, or has committed their offsets again.
+func (g *groupCommits) close(r *partitionReader, e *ledger.ClientEvent) {
+	for i := range g.stale {
+		if x, commits := &g.stale[i], e.Kind == history.CommitInvoked; x.open == r && (!commits || x.from <= e.Offset) {
+			x.open, x.unproven = nil, !commits
+		}
+	}
+}
+
+// checkCommit notes a confirmed commit that sets back what another member has committed, or where its sender has already been.
+func (g *groupCommits) checkCommit(r *partitionReader, e *ledger.ClientEvent) {
+	owner, before, reached := g.owners[e.In], g.committed[e.In], r.reached
+	if !r.seeked { // the first commit after a seek may still be for the records before it
+		r.reached = max(r.reached, e.Offset)
+	}
+	r.seeked = false
+	g.close(r, e)
+	if before == nil || before.Done > e.At || e.Offset >= before.Offset {
+		return
+	}
+	isSender := func(x *ledger.ClientEvent) bool { return x.Machine == e.Machine && (x.Why == e.Why || e.Why == "") } // Why is the member id
+	partition, moved := fmt.Sprintf("%s-%d", e.In.Topic, e.In.Number), fmt.Sprintf("moved the offset of group %s back from %d to %d", g.name, before.Offset, e.Offset)
+	x := staleSuspicion{from: before.Offset, Service: ServiceOf(e.Machine), At: e.At, Committer: e.Machine}
+	x.Details = xslices.Map([]*ledger.ClientEvent{before, e}, func(c *ledger.ClientEvent) string {
+		return fmt.Sprintf("%s  %s committed offset %d", When(c.At), c.Machine, c.Offset)
+	})
+	const effect = "Kafka accepts such a commit, so the next rebalance can repeat these records. "
+	switch {
+	case owner != nil && !isSender(owner) && !isSender(before): // consumers that assign partitions themselves have no owner
+		x.Subject, x.Headline = string(staleCommit), fmt.Sprintf("%s committed %s, which it doesn't own, and %s", e.Machine, partition, moved)
+		x.Details = slices.Concat([]string{fmt.Sprintf("%s  %s was assigned %s", When(owner.At), owner.Machine, partition)}, x.Details,
+			[]string{effect + "Forget a partition's offsets when it is revoked or lost."})
+	case e.Offset < reached:
+		x.Subject, x.Headline = string(backwardCommit), fmt.Sprintf("%s committed %s and %s, without a seek", e.Machine, partition, moved)
+		x.open, x.unproven = r, true
+		x.Details = append(x.Details, effect+"Never commit an offset below one that you have committed, also when you retry a commit.")
+	default:
+		return
+	}
+	g.stale = append(g.stale, x)
+}
+
+// StaleCommits returns the first commits of each group by which a member moved back a partition: one of another member, and its own.
 func (a Audit) StaleCommits() (list []Suspicion) {
+	const seekShows = 10 * time.Second // a fault in this time may hide the fetch that follows a seek
 	for _, g := range a.groups(false) {
-		if x := xslices.Find(g.stale, func(x *Suspicion) bool { return slices.Contains(a.Machines, x.Committer) }); x != nil {
-			list = append(list, *x)
+		for _, cause := range []Code{staleCommit, backwardCommit} {
+			x := xslices.Find(g.stale, func(x *staleSuspicion) bool {
+				return x.Subject == string(cause) && slices.Contains(a.Machines, x.Committer) && !(x.unproven && a.Disturbances().Hinder(x.Committer, x.At, x.At+seekShows))
+			})
+			if x != nil {
+				list = append(list, x.Suspicion)
+			}
 		}
 	}
 	return list

@@ -26,6 +26,7 @@ const (
 	NeverCommitted   Code = "offsets-never-committed"
 	NoHandoverCommit Code = "no-commit-at-handover"
 	staleCommit      Code = "stale-commit"
+	backwardCommit   Code = "backward-commit"
 	belowCommitted   Code = "resumed-below-commit"
 	workedEvicted    Code = "worked-after-eviction"
 	withoutFault     Code = "duplicate-without-fault"

@@ -2,6 +2,7 @@ package promise
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -113,7 +114,6 @@ func TestOnlyAnotherMemberMakesACommitStale(t *testing.T) {
 	}{
 		"the former owner":     {true, "app-1", 3, 0, 1},
 		"the same offset":      {true, "app-1", 9, 0, 0},
-		"the owner rewinds":    {true, "app-2", 3, 0, 0},
 		"the group rejects it": {true, "app-1", 3, 22, 0},
 		"manual assignment":    {false, "app-1", 3, 0, 0},
 		"a client of the test": {true, "reset", 3, 0, 0},
@@ -127,6 +127,35 @@ func TestOnlyAnotherMemberMakesACommitStale(t *testing.T) {
 		s.commit(c.machine, c.offset, c.code)
 		if got := s.audit(&oneStop{}).StaleCommits(); len(got) != c.want {
 			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
+
+func TestAnOwnerMayCommitBackwardsOnlyWithASeek(t *testing.T) {
+	// c commits, f fetches, a is an assignment and l its end; C is a commit of another member, and ! a fault.
+	for steps, warns := range map[string]bool{
+		"a f0 f1 f2 c3 c1":          true,
+		"a f0 f1 f2 c3 c1 f3 c4 !":  true,
+		"a f0 f1 f2 c3 c1 l a f1":   true,
+		"a f0 f1 f2 c3 c1 c3 f1":    true,
+		"a f0 c1 l C3 a f3 c1":      true,
+		"a f0 f1 f2 c3 c3":          false,
+		"a f0 f1 f2 c3 f1 c2":       false,
+		"a f0 f1 f2 c3 c1 f1":       false,
+		"a f0 f1 f2 f1 c3 c2":       false,
+		"a f0 f1 f2 c3 c1 !":        false,
+		"a f0 f1 C3 c2":             false,
+		"a f0 f1 f2 c3 l a f0 c1":   false,
+		"a f0 f1 f2 c3 f1 c2 c3 c2": true,
+	} {
+		s, d := newScene(t, "a", "b", "c", "d"), &oneStop{}
+		for step := range strings.FieldsSeq(steps) {
+			offset := int64(step[len(step)-1] - '0')
+			map[byte]func(){'a': func() { s.assign("app-1", false) }, 'l': func() { s.leave("app-1") }, 'f': func() { s.fetch("app-1", offset) },
+				'c': func() { s.commit("app-1", offset, 0) }, 'C': func() { s.commit("reset", offset, 0) }, '!': func() { d.hinders = true }}[step[0]]()
+		}
+		if got := s.audit(d).StaleCommits(); len(got) > 0 != warns || warns && got[0].Subject != string(backwardCommit) {
+			t.Errorf("%s: %+v", steps, got)
 		}
 	}
 }

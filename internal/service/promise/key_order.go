@@ -35,9 +35,8 @@ func byEnd(a, b Record) int {
 // HasOrder reports whether Broken has compared the effects of two records of which one precedes the other.
 func (b *Check) HasOrder() bool { return b.hasOrder }
 
-// order looks for effects that are not in the order of their records. It allows that a service goes back in the
-// log. From there on, it must not leave out a record. A request that failed may take effect at any time, and is not among the records.
-func (b *Check) order(byID map[string][]Effect) bool {
+// lanes returns the records that have a key, a unique id and an effect.
+func (b *Check) lanes(byID map[string][]Effect) map[lane]Records {
 	records := b.withoutRequeued(byID)
 	ids := xslices.CountBy(records, Record.ID)
 	lanes := map[lane]Records{}
@@ -47,7 +46,13 @@ func (b *Check) order(byID map[string][]Effect) bool {
 			lanes[l] = append(lanes[l], r)
 		}
 	}
-	for _, rs := range lanes { // unordered: the earliest effect wins
+	return lanes
+}
+
+// order looks for effects that are not in the order of their records. It allows that a service goes back in the
+// log. From there on, it must not leave out a record. A request that failed may take effect at any time, and is not among the records.
+func (b *Check) order(byID map[string][]Effect) bool {
+	for _, rs := range b.lanes(byID) { // unordered: the earliest effect wins
 		slices.SortFunc(rs, byEnd)
 		b.hasOrder = b.hasOrder || slices.ContainsFunc(rs, func(r Record) bool { return ledger.Precedes(rs[0], r) })
 		b.follow(rs, byID)

@@ -5,6 +5,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"trial/client"
+	"trial/internal/service/ledger"
 )
 
 func TestOnlyRepetitionsInOrderAreAllowed(t *testing.T) {
@@ -56,6 +59,35 @@ func TestRequestsHaveAPartialOrder(t *testing.T) {
 	}
 	if b := orderOf(rs, "421"); b.Broken() || b.HasOrder() {
 		t.Errorf("concurrent requests have an order: %s", b.headline)
+	}
+}
+
+func TestTheOutputsOfAKeyShouldShareAPartition(t *testing.T) {
+	// An output is the id of its record, its partition, and its key. Records 0 to 2 have one key, and 3 has another.
+	for outputs, want := range map[string][2]bool{ // with InOrderByKey, and with AtLeastOnce
+		"00k 10k 20k 31k":         {false, false},
+		"00k 11k":                 {true, true},
+		"00 10 21":                {true, false},
+		"00a 11b":                 {true, false},
+		"00a 10b 20c":             {false, false},
+		"00k 01a 10k 12b 20k 23c": {false, false},
+		"00k 01k 10k 11k":         {false, false},
+	} {
+		for i, kind := range []Kind{InOrderByKey, AtLeastOnce} {
+			b := &Check{Kind: kind, Sent: func() Records { return nil }}
+			for n, key := range "kkkj" {
+				b.Records = append(b.Records, Record{Topic: "in", Offset: int64(n), Key: string(key), Value: fmt.Sprint(n)})
+			}
+			var log Log
+			for x := range strings.FieldsSeq(outputs) {
+				log.AddRecord(x[:1], ledger.Received(&client.Record{Topic: "out", Partition: int32(x[1] - '0')}, 0).With(x[2:], ""))
+			}
+			b.Effects = log.Effects
+			b.Broken()
+			if got := b.SplitKey(); (got != nil) != want[i] {
+				t.Errorf("%s with %s: %+v", outputs, kind, got)
+			}
+		}
 	}
 }
 

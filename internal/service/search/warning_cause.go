@@ -22,7 +22,7 @@ func CauseOfRepair(w exits.Warning) (WarningCause, promise.Harm) {
 	switch w.Kind {
 	case exits.Standstill:
 		return c, promise.Standstill
-	case exits.Duplicates, exits.MissingOutput, exits.PhantomInput, exits.StuckCommit:
+	case exits.Duplicates, exits.MissingOutput, exits.PhantomInput, exits.StuckCommit, exits.SplitKey:
 		return c, promise.WrongEffect
 	case exits.SideLoss:
 		return c, promise.SilentLoss

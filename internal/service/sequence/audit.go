@@ -1,6 +1,7 @@
 package sequence
 
 import (
+	"slices"
 	"time"
 
 	"trial/internal/service/exits"
@@ -28,16 +29,16 @@ func (h Host) AwaitCommits(w promise.CommitWait) []exits.Warning {
 	return h.Observe().warning(exits.StuckCommit, stuck)
 }
 
-// StaleCommits warns about commits that moved back the partition of another member. It needs no guarantee.
+// StaleCommits warns about commits that moved a partition back. It needs no guarantee.
 func (r Run) StaleCommits() []exits.Warning { return r.duplicates(r.audit().StaleCommits()) }
 
-// Warnings reports missing outputs, avoidable duplicates, and outputs for input that no producer sent. advice is for the first kind,
-// and strays and disturbed are as for promise.Check.Phantoms.
+// Warnings reports missing outputs, avoidable duplicates, split keys, and outputs for input that no producer sent. advice is for the
+// first kind, and strays and disturbed are as for promise.Check.Phantoms.
 func (c Comparison) Warnings(advice string, strays []promise.Effect, disturbed time.Duration) []exits.Warning {
 	r := c.run
 	list := r.warning(exits.MissingOutput, c.MissingOutputs(advice))
 	if c.Holds && len(r.Tested) > 0 {
-		list = append(list, r.duplicates(r.audit().Duplicates(c.Check))...)
+		list = slices.Concat(list, r.duplicates(r.audit().Duplicates(c.Check)), r.warning(exits.SplitKey, c.SplitKey()))
 	}
 	return append(list, r.warning(exits.PhantomInput, c.Phantoms(r.Witness, strays, disturbed))...)
 }

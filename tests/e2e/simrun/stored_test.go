@@ -88,7 +88,7 @@ func TestStoredTrialFilesKeepTheirMeaning(t *testing.T) {
 func TestStoredBaselinesAcceptAndRejectWhatTheyDid(t *testing.T) {
 	with := func(file string) string { return "cp " + file + " trial-mistakes.yaml && " + tryJSON }
 	var cases []storedCase
-	for _, format := range []string{"wide", "exact", "under", "version-3", "version-4"} {
+	for _, format := range []string{"wide", "exact", "under", "version-3", "version-4", "version-5"} {
 		accepted := with(format + "/accepted.yaml")
 		cases = append(cases, storedCase{format + "/listed", accepted + "--situations 'app: kill after commit' billing.yaml", cli.ExitPass,
 			"accepted: [{reason: the loss is known, runs: '>0'}]"})
@@ -97,7 +97,7 @@ func TestStoredBaselinesAcceptAndRejectWhatTheyDid(t *testing.T) {
 			other.exit, other.want = cli.ExitPass, "accepted: [{runs: '>0'}], remarks: [{code: old-baseline}]"
 		}
 		cases = append(cases, other)
-		if format != "version-3" {
+		if format != "version-3" && format != "version-5" {
 			cases = append(cases, storedCase{format + "/kept", with(format+"/kept.yaml") + "billing.yaml", cli.ExitFail, lostRecord + ", kept: [{result: failed}]"})
 		}
 	}
