@@ -29,6 +29,8 @@
 // omits the fault-free records that precede other scenarios. Those during a restore need a changelog, a topic that the
 // service reads back, a compacted topic beside its input, or a server that it calls only at startup.
 //
+// Two scenarios give a process a long life (table_long.go): a burst of thousands of records, and minutes after a restart.
+//
 // If a service produces with acks below all, each leader that it writes to restarts once while its followers lag.
 //
 // If a scenario never reaches one of the user's error handlers, the search fails the request that the handler guards,

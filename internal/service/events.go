@@ -15,6 +15,7 @@ const (
 	LargeRecords    faults.Action = "large-records"    // each has LargeSize bytes
 	Silence         faults.Action = "silence"          // no record is sent
 	SingleRecords   faults.Action = "single-records"   // each load sends one record in SingleGap
+	Watch           faults.Action = "watch"            // the round goes on, with its load and its clients
 	AddTopics       faults.Action = "add-topics"       // each topic of the load gets its SimilarTopics
 	EndLoad         faults.Action = "end-load"         // no record is sent until the promises are checked
 	EndHalfLoad     faults.Action = "end-half-load"    // the same for half of the keys
@@ -56,7 +57,7 @@ const (
 )
 
 var (
-	lasting = []faults.Action{Burst, LargeRecords, Silence, HotKey, Transactions, Compaction, SingleRecords}
+	lasting = []faults.Action{Burst, LargeRecords, Silence, HotKey, Transactions, Compaction, SingleRecords, Watch}
 	events  = append([]faults.Action{AddPartitions, AddTopics, AddReplica, RepeatedRecord, Tombstone, MalformedRecord, OversizedRecord, EndLoad, EndHalfLoad,
 		FastForward, MonthEnd, VariedRecord, ConcurrentCopies, ReversedParts, AbortedRecord, DeleteRecords, ShortTCPTimeouts}, lasting...)
 )

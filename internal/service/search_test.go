@@ -65,7 +65,7 @@ func TestTheShortListIsBoundedAndKeepsEachFamilyOfEachService(t *testing.T) {
 	}
 	short := xslices.Filter(s.Situations(m, 1, false), Situation.Likely)
 	shares := xslices.Union(xslices.Map(short, func(x Situation) string { return x.Service + " " + string(x.Family) }))
-	if len(short) != mostLikely || len(shares) != 5*10+5+2 {
+	if len(short) != mostLikely || len(shares) != 5*10+5+3 {
 		t.Errorf("%d situations of %q", len(short), shares)
 	}
 }

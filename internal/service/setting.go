@@ -46,6 +46,8 @@ type Setting struct {
 	// Compares says that results are compared with runs without faults. Each shape needs its own ones, which is too
 	// costly for the short list if nothing else is checked, as OnlyCompares says.
 	Compares, OnlyCompares bool
+	// BurstWork is what a second of a burst costs, in records. It is 0 if that is not known.
+	BurstWork int
 	// MindsRepeats says that a duplicate may fail a check.
 	MindsRepeats bool
 	// Possible, unless it is nil, reports whether the brokers and the test allow a fault that the executor has.

@@ -26,7 +26,7 @@ var (
 		(*lister).singleRecords, (*lister).newTopics, (*lister).repeatedTimeouts, (*lister).uncommittedWork, (*lister).slowBacklog,
 		(*lister).handovers, (*lister).firstCommits,
 	}
-	sharedRows = []func(*lister){(*lister).rollouts, (*lister).brokersFail, (*lister).loads, (*lister).calendar, (*lister).inputs, (*lister).oddInput}
+	sharedRows = []func(*lister){(*lister).rollouts, (*lister).brokersFail, (*lister).loads, (*lister).longLives, (*lister).calendar, (*lister).inputs, (*lister).oddInput}
 )
 
 // ends ends or pauses a replica before each step, and before it gets the response.
@@ -275,7 +275,6 @@ func (l *lister) backlog() {
 func (l *lister) loads() {
 	hasLarge := slices.ContainsFunc(l.list, func(x Situation) bool { return x.Likely() && !x.Advisory && x.Round[0].Action == LargeRecords })
 	l.require(rankIf(!hasLarge), Load, "large records", "0s large-records for 3s")
-	l.require(rare, Load, "a burst", "0s burst for 3s")
 	l.require(likely, Load, "a long silence", "0s silence for %v", beyond(idleConnection))
 }
 

@@ -7,9 +7,9 @@ import (
 	"trial/faults"
 )
 
-// Version counts the releases of the search: 1 is 82ad257d and all before it, 2 is f086df7b, 3 is f4e5b492, and 4 is 1a918d49.
-// A baseline entry records it, because the entry cannot list the scenarios that a later version adds.
-const Version = 5
+// Version counts the releases of the search: 1 is 82ad257d and all before it, 2 is f086df7b, 3 is f4e5b492, 4 is 1a918d49, and
+// 5 is 526ce2985. A baseline entry records it, because the entry cannot list the scenarios that a later version adds.
+const Version = 6
 
 // SessionsAwaited is the first version in which a gracefully stopped broker waits for its old session, as in Kafka.
 const SessionsAwaited = 5
@@ -59,6 +59,9 @@ var additions = []addition{
 	{5, WholeList, "{node} is isolated, but not from its watchers"},
 	{5, WholeList, "{node} is isolated for minutes"},
 	{5, WholeList, "each instance is isolated in turn"},
+
+	{6, WholeList, "a burst"},
+	{6, WholeList, "minutes of work after a restart"},
 }
 
 // Since returns the first version in which the selection ran a scenario as it does today. A scenario that is derived from another

@@ -9,6 +9,7 @@ import (
 
 	"trial/internal/service/goprogram"
 	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 	"trial/internal/service/sequence"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
@@ -29,6 +30,31 @@ func (c *Cluster) commitLine(machine string, by time.Duration) string {
 		}
 	}
 	return ""
+}
+
+// checkResumed follows a check that needs no effects, and fails if the services have stopped working since the faults. A failure that
+// the baseline accepts for another check may be that same stall.
+func (e *Effects) checkResumed(p promise.Kind, of promise.Records) {
+	c := e.c
+	if c.live == nil || sequence.NeedsEffects(p) || c.Failed() || len(c.hosted()) == 0 {
+		return
+	}
+	stall := func() *promise.Failure {
+		defer c.own()()
+		g, met := e.guarantee(p, of), &c.seen.Met
+		if records, stalled := g.Lapse(); len(records) >= sequence.LeastTries && !g.Run.Changed && len(met.Accepted)+len(met.Surveyed) == 0 {
+			return stalled.Compare().Failure()
+		}
+		return nil
+	}
+	if stall() == nil {
+		return
+	}
+	c.judge(e.await(of, promise.AtLeastOnce, 0, 0))
+	if f := stall(); f != nil {
+		defer c.own()()
+		c.reportViolation(rounds.ReplicasWork, f)
+	}
 }
 
 // awaitCommits follows a check of some records, and waits if a partition looks stuck.

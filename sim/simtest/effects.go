@@ -160,6 +160,7 @@ func (e *Effects) verify(p promise.Kind, records Records, within time.Duration) 
 	}
 	e.keepReference(of)
 	e.report(p, of, within, deadline)
+	e.checkResumed(p, of)
 	e.awaitCommits(p, of)
 	c.awaitLoops()
 }

@@ -200,6 +200,11 @@ func (f *feed) change(event faults.Fault) {
 		for stage, after := f.p.c.stage, service.SingleGap; after < event.For; after += service.SingleGap {
 			stage.At(stage.Now().Add(after), f.next)
 		}
+	case service.Watch: // half of the records are spread over its time, and the others follow
+		f.silence = event.For
+		for stage, n, i := f.p.c.stage, len(f.left)/2, 0; i < n; i++ {
+			stage.At(stage.Now().Add(event.For*clock.Duration(i)/clock.Duration(n)), f.next)
+		}
 	case service.Burst: // some records stay for the time after it
 		for range min(int(service.BurstRate*event.For.Ms()/1000), len(f.left)*3/4) {
 			f.next()

@@ -77,6 +77,33 @@ func TestTheFaultFreePartOfALiveRunMustBeHealthy(t *testing.T) {
 	}
 }
 
+func TestALiveServiceMustWorkAgainAlthoughItsCheckNeedsNoEffects(t *testing.T) {
+	for _, hangs := range []bool{false, true} {
+		o := liveOutcome(t, Config{Topics: orders}, func(c *LiveCluster) {
+			charges := c.Effects("charges")
+			c.Service("app", 1, func(ctx context.Context, m *Machine) error {
+				if hangs && c.Now() > 10*time.Second {
+					<-ctx.Done()
+					return nil
+				}
+				cl, err := kgo.NewClient(kgo.SeedBrokers(c.Addrs()...), kgo.Dialer(m.DialContext), kgo.ConsumerGroup("g"), kgo.ConsumeTopics("orders"))
+				c.Must(err)
+				defer cl.Close()
+				for ctx.Err() == nil {
+					cl.PollFetches(ctx).EachRecord(func(order *kgo.Record) { charges.Add(string(order.Value)) })
+				}
+				return nil
+			})
+			time.AfterFunc(12*time.Second, func() { c.Fault("kill app-1 for 1s") })
+			trickleOrders(c, time.Second, 20)
+			charges.InOrderByKey(c.Acked("orders"))
+		})
+		if (o.key() != "") != hangs {
+			t.Errorf("hangs=%t: %v", hangs, o.fails)
+		}
+	}
+}
+
 func TestARejectedVersionIsAGapInLive(t *testing.T) {
 	o := liveOutcome(t, Config{Topics: orders}, func(c *LiveCluster) {
 		c.Service("billing", 1, func(ctx context.Context, m *Machine) error {

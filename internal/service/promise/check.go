@@ -102,6 +102,14 @@ func (b *Check) Broken() bool {
 		b.Kind != AtLeastOnce && b.Kind != Within && (b.duplicated() || b.foreign())
 }
 
+// Lost returns the records for which Broken has missed an effect.
+func (b *Check) Lost() Records {
+	if b.symptom != Lost {
+		return nil
+	}
+	return b.violating
+}
+
 // duplicated looks for records with several effects.
 func (b *Check) duplicated() bool {
 	ambiguous := b.AmbiguousIDs()

@@ -80,7 +80,7 @@ func TestTheOutputsOfAKeyShouldShareAPartition(t *testing.T) {
 			}
 			var log Log
 			for x := range strings.FieldsSeq(outputs) {
-				log.AddRecord(x[:1], ledger.Received(&client.Record{Topic: "out", Partition: int32(x[1] - '0')}, 0).With(x[2:], ""))
+				log.AddRecord(x[:1], ledger.Received(&client.Record{Topic: "out", Partition: int32(x[1] - '0')}, 0).With([]byte(x[2:]), nil))
 			}
 			b.Effects = log.Effects
 			b.Broken()

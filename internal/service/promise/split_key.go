@@ -29,16 +29,17 @@ func (b *Check) SplitKey() *Suspicion {
 	if pair == nil {
 		return nil
 	}
-	pair = ledger.Attribute(pair, b.Sent())
-	first, second := pair[0].Record, pair[1].Record
+	first, second, writes := pair[0].Record, pair[1].Record, ledger.Attribute(pair, b.Sent())
 	advice := "Kafka orders records only within a partition. Use a partitioner that hashes the key, and the same one in every instance."
 	if first.Key == "" || first.Key != second.Key {
 		advice = "Kafka orders records only within a partition. Give these outputs the same key, or accept this warning if no consumer needs their order."
 	}
-	describe := func(x Effect) string {
-		return fmt.Sprintf("%s  %s wrote %s%s", When(x.At), cmp.Or(x.Machine, "a service"), x.Record.Place(), ledger.Content(x.Record.Key, x.Record.Value))
+	var details []string
+	for i, x := range writes {
+		r := pair[i].Record
+		details = append(details, fmt.Sprintf("%s  %s wrote %s%s", When(x.At), cmp.Or(x.Machine, "a service"), r.Place(), ledger.Content(r.Key, r.Value)))
 	}
-	return &Suspicion{Service: ServiceOf(pair[1].Machine), Subject: first.Topic, At: pair[1].At, Details: append(xslices.Map(pair, describe), advice),
+	return &Suspicion{Service: ServiceOf(writes[1].Machine), Subject: first.Topic, At: writes[1].At, Details: append(details, advice),
 		Headline: fmt.Sprintf("the outputs for the key %.80q are in several partitions of %s, so a consumer can get them out of order", key, first.Topic)}
 }
 

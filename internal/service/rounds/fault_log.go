@@ -48,6 +48,11 @@ func (l FaultLog) EndAt(at time.Duration, nodes []string) {
 	}
 }
 
+// Span returns when the first fault began, and when the last one ends. The log must not be empty.
+func (l FaultLog) Span() (from, to time.Duration) {
+	return l[0].from, slices.Max(xslices.Map(l, func(f loggedFault) time.Duration { return f.to }))
+}
+
 // recovered returns until when clients may get errors. Back-offs double, so a client notices the end of a fault at most as much later
 // as the fault lasted.
 func (f loggedFault) recovered() time.Duration {

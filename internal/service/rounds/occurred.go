@@ -76,7 +76,7 @@ func (in *Injection) meets(work []Work) bool {
 	from := time.Duration(in.Hits[0].At)
 	to := from
 	switch m := in.Request; {
-	case service.IsShape(in.Fault), in.Action == service.SingleRecords: // they only prepare the other faults
+	case service.IsShape(in.Fault), in.Action == service.SingleRecords, in.Action == service.Watch: // they only serve the other faults
 		return false
 	case service.IsEvent(in.Fault), m.When != "" && !m.Kind.IsStep():
 		return true

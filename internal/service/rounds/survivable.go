@@ -31,7 +31,7 @@ const (
 // The workload events that Kafka's clients normally survive. An exit during any other event causes no warning.
 var (
 	routineEvents    = []faults.Action{service.Burst, service.AddReplica, service.AddPartitions, service.AddTopics, service.Transactions, service.AbortedRecord, service.Compaction}
-	weightlessEvents = []faults.Action{service.Silence, service.SingleRecords, service.EndLoad, service.EndHalfLoad, service.WatchLiveness}
+	weightlessEvents = []faults.Action{service.Silence, service.SingleRecords, service.Watch, service.EndLoad, service.EndHalfLoad, service.WatchLiveness}
 )
 
 const (

@@ -5,7 +5,8 @@
 //     timeouts that the clients sent to the brokers.
 //  2. [Guarantee.CompareOutputs] with a fault-free run, and [Guarantee.Tolerate] what the baseline accepts.
 //  3. [Guarantee.Compare] the records with their outputs. A [Comparison] has the failure, or else crash windows and warnings.
-//  4. [Host.AwaitCommits] and [Host.AwaitLoops], if a partition looks stuck or a redelivery loop may have begun.
+//  4. If the guarantee needs no outputs, check with [Guarantee.Lapse] that the service works again.
+//  5. [Host.AwaitCommits] and [Host.AwaitLoops], if a partition looks stuck or a redelivery loop may have begun.
 //
 // [Run.Health], [Run.Rest] and [Run.Loop] need no outputs.
 //

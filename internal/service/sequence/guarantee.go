@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"trial/internal/service"
 	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 )
 
@@ -88,3 +90,28 @@ func (c Comparison) CrashWindows(e promise.Exposure) service.Windows {
 	}
 	return c.Windows(c.run.Witness, e)
 }
+
+// Lapse finds a service that no longer works although its guarantee needs no output. It returns the records that were sent after the
+// faults if none of them has an output, and the early ones all have. stalled requires outputs for those that are still uncommitted;
+// a service that commits the others may have filtered them.
+func (g Guarantee) Lapse() (records promise.Records, stalled Guarantee) {
+	log := g.Run.Log
+	if len(log) == 0 {
+		return nil, g
+	}
+	from, to := log.Span()
+	early := xslices.Filter(g.Base.Records, func(x promise.Record) bool { return x.At < from })
+	early = early[:len(early)/2] // the others may have been in flight
+	records = xslices.Filter(g.Base.Records, func(x promise.Record) bool { return x.At >= to })
+	g.Base.Kind, g.Base.Title, g.Base.MayRepeat, g.Exempt = promise.AtLeastOnce, rounds.ReplicasWork, false, nil
+	g.Base.Records = slices.Concat(early, records)
+	lost := g.Compare().Lost()
+	if len(early) == 0 || len(lost) != len(records) || slices.ContainsFunc(lost, func(x promise.Record) bool { return x.At < to }) {
+		return nil, g
+	}
+	g.Base.Records = slices.Concat(early, xslices.Filter(records, g.Run.Witness.Uncommitted))
+	return records, g
+}
+
+// LeastTries is how many inputs in a row must fail to show that a service no longer works. A single one may be a long poll.
+const LeastTries = 3

@@ -36,7 +36,7 @@ func (s *Spec) whyNotEvent(event faults.Action) string {
 		if s.OtherEngine() {
 			return where.Of(catalog.Engines, event).Need.String()
 		}
-	case event == service.AddReplica || event == service.ShortTCPTimeouts:
+	case event == service.AddReplica || event == service.ShortTCPTimeouts || event == service.Watch:
 		return ""
 	case event == service.Silence || event == service.SingleRecords || event == service.EndLoad:
 		return needs(func(*Load) bool { return true }, "a workload that Trial sends")
@@ -76,6 +76,25 @@ func (s *Spec) BurstRate(l *Load) float64 {
 		return requestBurstRate
 	}
 	return 0
+}
+
+// burstWork returns service.Setting.BurstWork. A request needs a connection, and a statement starts a client program.
+func (s *Spec) burstWork() (work int) {
+	const record, request, statement = 1, 2, 20
+	for _, l := range s.Loads {
+		for _, part := range append([]*Load{l}, l.Steps...) {
+			switch rate := int(s.BurstRate(l)); {
+			case part.Steps != nil:
+			case part.SQL != "":
+				work += rate * statement
+			case part.Request != "":
+				work += rate * request
+			default:
+				work += rate * record
+			}
+		}
+	}
+	return work
 }
 
 // RepeatsKeys reports whether the load has no end, and sends each key again and again.

@@ -117,7 +117,7 @@ func (s *Spec) Setting(realTime bool) *service.Setting {
 	x.OpenPartitions, x.OpenReplicas, x.Compares = s.open.partitions && len(s.Topics) > 0, s.open.replicas, s.SameResult() != nil
 	x.OnlyCompares = x.Compares && len(s.Promises) == 1
 	x.MayAddBrokers, x.MayAddPartitions = s.open.brokers, x.OpenPartitions
-	x.Deployed = s.deployments()
+	x.Deployed, x.BurstWork = s.deployments(), s.burstWork()
 	x.Possible = func(f faults.Fault) bool { return s.engineRefuses(f) == "" }
 	x.Suspends = func(f faults.Fault) bool {
 		excepts := func(p *Promise) bool {

@@ -60,6 +60,7 @@ var faultWords = map[faults.Action]string{
 	service.LargeRecords:     "input records are padded to 100 kB{during}",
 	service.Silence:          "no input is sent{during}",
 	service.SingleRecords:    "the input slows to one record every 2s{during}",
+	service.Watch:            "the workload continues{during}",
 	service.HotKey:           "all input records have the same key{during}",
 	service.Transactions:     "the input is produced in transactions{during}",
 	service.Compaction:       "the input topics are compacted{during}",

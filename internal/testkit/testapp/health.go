@@ -31,6 +31,8 @@ func (s testService) afterBatch(ctx context.Context, cl *kgo.Client, orders []*k
 	case s.is("crashes-often"), s.is("crashes-later") && processed > 15:
 		cl.Close()
 		log.Fatal("out of file descriptors")
+	case s.is("leaks") && processed > 2500:
+		time.Sleep(24 * time.Hour)
 	case s.is("exits-often"):
 		cl.Close()
 		os.Exit(0)

@@ -321,6 +321,7 @@ func lockTwice(mu *sync.Mutex) {
 }
 
 func (s testService) serve(cl *kgo.Client) {
+	var gaveUp atomic.Bool // a request was slow
 	log.Fatal(http.ListenAndServe(":"+os.Getenv("PORT"), http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
 		r := &kgo.Record{Topic: "orders", Value: fatal(io.ReadAll(q.Body))}
 		if s.is("deadlocks") && q.URL.Path == "/orders" {
@@ -329,6 +330,11 @@ func (s testService) serve(cl *kgo.Client) {
 				apiLock.Unlock()
 			}
 		}
+		if s.is("gives-up") && gaveUp.Load() {
+			w.WriteHeader(map[bool]int{false: http.StatusServiceUnavailable, true: http.StatusConflict}[s.is("blames-clients")])
+			return
+		}
+		defer func(begun time.Time) { gaveUp.CompareAndSwap(false, time.Since(begun) > 2*time.Second) }(time.Now())
 		if s.is("by-account") {
 			r.Key = []byte(q.URL.Path)
 		}

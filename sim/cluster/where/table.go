@@ -27,6 +27,7 @@ var table = []row{
 	{"bursts", yes, yes, yes, catalog.RealClient, yes, yes, events("burst")},
 	{"silences", yes, yes, yes, catalog.RealClient, yes, yes, events("silence")},
 	{"single records", yes, yes, yes, catalog.RealClient, yes, yes, events("single-records")},
+	{"long observations", yes, yes, yes, catalog.RealClient, yes, yes, events("watch")},
 	{"new topics", yes, yes, yes, catalog.RealClient, yes, yes, events("add-topics")},
 	{"other sizes of the cluster", yes, yes, yes, catalog.RealClient, yes, yes, events("start-with")},
 	{"odd records", yes, yes, yes, catalog.RealClient, yes, yes, events("repeated-record", "tombstone", "malformed-record", "oversized-record",

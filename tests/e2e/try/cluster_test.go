@@ -95,6 +95,12 @@ func TestAnIsolationOutlastsTimeoutsAndIncludesTheWatchers(t *testing.T) {
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: not-linearizable, events: [{kind: fault, fault: '~store-3, watcher-1, watcher-2 for'}]}")
 }
 
+func TestADefaultScenarioWatchesARestartedStoreForMinutes(t *testing.T) {
+	t.Parallel()
+	code, output := tryStore(t, withClient, "recovers-late", "--situations=minutes of work after a restart")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: not-linearizable}")
+}
+
 func TestAConflictEndsTheRunDuringItsFault(t *testing.T) {
 	t.Parallel()
 	code, output := tryStore(t, withClient, "stale-reads", "--faults=1s cut store-3 | store-1, store-2 for 10m; 9m kill store-2 for 1s")

@@ -169,6 +169,24 @@ func TestADeadlockedAPIFailsWithItsStacks(t *testing.T) {
 	trytest.ExpectJSON(t, code, output, cli.ExitPass, "verdict: pass")
 }
 
+func TestAnAPIMustAcceptRequestsAgainAfterTheFaults(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	const file = "topics: [orders]\nservices:\n  api: {command: SERVICE api %s, port: 8080}\nload: {service: api, request: POST /orders}\npromises: [at-least-once: {topic: orders}]\n"
+	flags := []string{"--faults", "1s cut api-2 | rest for 5s", "--shrink-runs", "0"}
+	code, output := trials.File(t, fmt.Sprintf(file, "gives-up"), nil, flags...)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: stopped, promise: replicas-work, replica: api-2}")
+	code, output = trials.File(t, fmt.Sprintf(file, "gives-up blames-clients"), nil, flags...)
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{level: gap, code: recovery-not-seen}]")
+}
+
+func TestABurstShowsALeak(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	code, output := trials.Service(t, "--out,invoices,--shrink-runs,0,--within,20s,--situations,a burst", "leaks")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: lost}")
+}
+
 func TestATestThatChecksNothingHasNoVerdict(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()

@@ -50,8 +50,8 @@
 // A run without faults is held to a stricter rule: crashes, fencing, rebalances and rejected commits must not recur,
 // whatever the progress. Rebalances and rejected commits don't count once a group member has exited.
 //
-// Without an explicit no-crash-loop, crashes in the first minute after the faults are ignored unless records are
-// missing. The check watches for up to three minutes. A guarantee keeps at most 64 MiB of lines; more ends the run
+// Without an explicit no-crash-loop, crashes count from the same time after the faults as redeliveries, or earlier
+// if records are missing. The check watches for up to three minutes. A guarantee keeps at most 64 MiB of lines; more ends the run
 // without a verdict.
 //
 // Not here: the comparison of records with outputs, and the event history (internal/service/promise); guarantees about a

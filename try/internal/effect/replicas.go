@@ -85,14 +85,18 @@ func (t *Tracker) WatchLiveness(name string, d time.Duration, report func(ruling
 	watch()
 }
 
-// CheckAvailable waits until each service with a readiness probe has as many available machines as before the faults.
+// CheckAvailable waits until each service has as many available machines as before the faults. The others would get all requests, and
+// hide one that fails its readiness probe or hangs in its start. Other checks cover crashes, and the minority that a cluster can spare.
 func (t *Tracker) CheckAvailable() (v ruling.Ruling) {
 	for _, described := range t.w.Spec.Services {
 		s, began := t.w.Services[described.Name], t.w.Now()
 		withdrawn := func() []*program.Machine {
-			return xslices.Filter(s.Machines(), func(m *program.Machine) bool { return m.Withdrawn() && !m.Done() })
+			return xslices.Filter(s.Machines(), func(m *program.Machine) bool {
+				hangs := s.Port != 0 && !s.Dependency && !t.w.IsCluster(s.Name) && m.Running() && !m.Ready() && t.w.Now() > m.StartedAt()+world.SettleLimit
+				return (m.Withdrawn() || hangs) && !m.Done()
+			})
 		}
-		t.w.TellWait("waiting for " + described.Name + " to pass its readiness probe")
+		t.w.TellWait("waiting for " + described.Name + " to be ready again")
 		passed := t.w.Await(world.StartLimit+described.Probes.Longest(), func() bool { return len(s.Machines())-len(withdrawn()) >= len(s.Names) })
 		t.w.TellWait("")
 		if !passed && !t.w.Over() {

@@ -27,8 +27,8 @@ func (t *Tracker) CheckRest() (v ruling.Ruling) {
 // podCrashes is enough for six crashes with the longest back-off of the kubelet.
 const podCrashes = 30 * time.Minute
 
-// WatchCrashes ends each run that has had crashes. It waits until they have stopped, and fails if they do not. Crashes in the first
-// minute after the faults do not count, because a correct service may exit until its dependencies have recovered.
+// WatchCrashes ends each run that has had crashes. It waits until they have stopped, and fails if they do not. As with redelivery loops,
+// they count once the faults have stopped mattering, because a correct service may exit until its dependencies have recovered.
 func (t *Tracker) WatchCrashes() (v ruling.Ruling) {
 	if t.w.Spec.AllowsCrashLoops || t.lastCrash() < t.w.Began(0) {
 		return v
@@ -39,7 +39,8 @@ func (t *Tracker) WatchCrashes() (v ruling.Ruling) {
 		limit += podCrashes
 	}
 	t.w.Await(limit, func() bool {
-		v.Add(checker.Rest(t.Observe(), promise.NoCrashLoop, max(t.w.Calmed(), t.w.Began(0))+world.SettleLimit))
+		seen := t.Observe()
+		v.Add(checker.Rest(seen, promise.NoCrashLoop, max(seen.Log.Recovered(), t.w.Began(0)+world.SettleLimit)))
 		return v.Failed() || t.w.Rests() || t.w.Now() > t.lastCrash()+promise.RestTime
 	})
 	t.w.TellWait("")

@@ -186,9 +186,21 @@ func (t *Traffic) endExecution(c *commander, x *execution, failed bool, ending s
 	slices.Sort(x.writes)
 	t.requests--
 	t.endUnit(x.unit, c.habit.resultOf(x, t.w.RealTime), x.describe())
+	t.w.NoteResult(world.Route{Request: fmt.Sprint("load command ", slices.Index(t.commanders, c)+1)}, x.begun, x.asRequest(), x.describe())
 	c.running = slices.DeleteFunc(c.running, func(o *execution) bool { return o == x })
 	c.free, c.ended = append(c.free, x.on), append(c.ended, x)
 	t.startQueued(c)
+}
+
+// asRequest returns the result of an execution that has ended. An exit status alone doesn't show that a service has failed.
+func (x *execution) asRequest() world.Result {
+	switch t := x.tally; {
+	case x.result == unitAcked, t.Worked() && !t.Failed && t.Writes.Doubtful == 0:
+		return world.Succeeded
+	case x.expired, t.Writes.Doubtful+t.Reads.Doubtful+t.Broken > 0:
+		return world.Failed
+	}
+	return world.Rejected
 }
 
 func (t *Traffic) countRequests(x *execution) {

@@ -31,6 +31,7 @@ func (t *Traffic) Cause(in *rounds.Injection) {
 	end := t.w.Now() + time.Duration(in.For)
 	switch in.Action {
 	case service.StartWith, service.StartAlone: // the run has begun with them
+	case service.Watch: // it only makes the round last
 	case service.Silence:
 		t.silentUntil = end
 	case service.SingleRecords:

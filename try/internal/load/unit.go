@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/program"
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
@@ -84,6 +85,19 @@ func (t *Traffic) SendOne(k int) {
 		t.skip(k)
 	} else if c := t.commander(k); c == nil || c.isDue(t.w.Now()) {
 		t.sendNext(k)
+	}
+}
+
+// SendToEachInstance sends one unit of each load, or as many as the largest service has instances if it sends requests.
+func (t *Traffic) SendToEachInstance() {
+	for k, l := range t.w.Spec.Loads {
+		n := 1
+		if l.Request != "" || l.Steps != nil {
+			n = slices.Max(xslices.Map(t.w.Machines, func(m *program.Machine) int { return len(m.Service.Machines()) }))
+		}
+		for range n {
+			t.SendOne(k)
+		}
 	}
 }
 

@@ -56,7 +56,7 @@ func (r *run) briefRound(round service.Round) {
 			continue
 		}
 		now := r.w.Now()
-		isLong := r.w.Injector.Lasts(now) || r.w.Witness.Pace.Effects > 0
+		isLong := (r.w.Injector.Lasts(now) || r.w.Witness.Pace.Effects > 0) && !slices.ContainsFunc(round, func(f faults.Fault) bool { return f.Action == service.Watch })
 		if now < r.lastStrike()+longOutage || !isLong || now >= trickled+(now-r.lastStrike())/3 {
 			trickled = now
 			r.sendOneOfEach()

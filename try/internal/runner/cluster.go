@@ -4,8 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"trial/faults"
-	"trial/faults/catalog"
 	"trial/internal/phrase"
 	"trial/internal/service"
 	"trial/internal/service/search"
@@ -19,11 +17,10 @@ import (
 const (
 	// discovery, with firstRest, outlasts the 10s in which Redis Sentinel finds the replicas. Before that it can't fail over.
 	discovery = 6 * time.Second
-	// afterIsolation is for an instance that was replaced without knowing it. It may serve clients for a while, and then drop their writes.
-	// The scenarios with a one-way or a shorter partition would show the same as the long one, so they get the shorter time.
-	afterIsolation = 32 * time.Second
-	// afterOtherFaults is for an instance that has restarted, and rejoins the others.
-	afterOtherFaults = 8 * time.Second
+	// election is about how long the others take to replace an instance.
+	election = 10 * time.Second
+	// A store is watched for at least as long as a restarted instance takes to rejoin, and at most for a few of the usual timeouts.
+	shortestWatch, longestWatch = 8 * time.Second, 32 * time.Second
 )
 
 func hasCluster(m *service.Map) bool {
@@ -40,21 +37,23 @@ func (r *run) awaitCluster() {
 	r.w.Sleep(firstRest)
 }
 
-// watchCluster keeps a cluster under load after the faults that hit it, and then checks it again.
-func (r *run) watchCluster() {
+// watchStores keeps the load going after the faults that hit a cluster or a linearizable store, and then checks it again. An instance
+// that was replaced may drop its writes late, so the watch lasts as long as the others did without it. Only scenarios, of which there
+// are many, save time in that way.
+func (r *run) watchStores() {
 	var machines []string
-	for _, s := range xslices.Filter(r.w.Outcome().Seen.Services, func(s service.Service) bool { return s.Cluster }) {
+	seen := r.w.Outcome().Seen
+	for _, s := range xslices.Filter(seen.Services, func(s service.Service) bool { return s.Cluster }) {
 		machines = slices.Concat(machines, s.Machines, s.Watchers)
 	}
 	var end time.Duration
 	for _, in := range r.w.Injector.Injections {
-		isolates := in.Action == faults.Pause || catalog.Of(in.Action).Group == catalog.Network && !in.OneWay
-		switch {
-		case len(in.Hits) == 0 || !slices.ContainsFunc(machines, in.Hits[0].Names):
-		case isolates && (r.a.Length != search.BriefRounds || time.Duration(in.For) > afterIsolation):
-			end = r.w.Calmed() + afterIsolation
-		default:
-			end = max(end, r.w.Calmed()+afterOtherFaults)
+		watch := longestWatch
+		if r.a.Length == search.BriefRounds {
+			watch = min(max(time.Duration(in.For)-election, shortestWatch), longestWatch)
+		}
+		if len(in.Hits) > 0 && !service.IsEvent(in.Fault) && (seen.WithoutKafka || slices.ContainsFunc(machines, in.Hits[0].Names)) {
+			end = max(end, r.w.Calmed()+watch)
 		}
 	}
 	if end == 0 || r.w.Over() {

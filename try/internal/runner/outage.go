@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -84,9 +83,7 @@ func (r *run) checkRequests() ruling.Ruling {
 	if since == 0 || !o.OfBroker() || r.w.Now() < since+o.Limit() {
 		return ruling.Ruling{}
 	}
-	headline := fmt.Sprintf("%s: each request since %s has failed%s. The last result: %s", rounds.ReplicasWork, promise.When(since), promise.OutageWords(o.While()), r.traffic.Refusal)
-	f := promise.Failure{Kind: promise.Stopped, Promise: rounds.ReplicasWork, Subject: spec.Requests, Headline: headline}
-	return ruling.Ruling{Failure: &ruling.Failure{Failure: f, Suspect: r.w.OnTrial()}}
+	return ruling.Ruling{Failure: r.effects.RequestsFail("each request since %s has failed%s. The last result: %s", promise.When(since), promise.OutageWords(o.While()), r.traffic.Refusal)}
 }
 
 // checkResultInOutage checks the promises about the whole result. Only a failure counts, because the round checks them again at its end.

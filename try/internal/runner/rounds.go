@@ -151,9 +151,8 @@ func (r *run) playRemainder() {
 func (r *run) lastChecks(replicas *rounds.Replicas) {
 	r.w.Enter("running the final checks")
 	r.w.Accept(r.effects.AwaitRollout())
-	r.watchCluster()
+	r.watchStores()
 	r.w.Accept(r.history.Finish())
-	r.checkWithMoreInput(func() { r.w.Accept(r.effects.CheckResponses()) })
 	if len(r.w.Faults()) > 0 {
 		r.w.Accept(r.effects.CheckAvailable())
 		r.w.Accept(r.effects.CheckReplicas(replicas))
@@ -167,6 +166,7 @@ func (r *run) lastChecks(replicas *rounds.Replicas) {
 	}
 	r.w.Accept(r.effects.CheckMemory())
 	r.w.Accept(r.effects.WatchCrashes())
+	r.checkWithMoreInput(func() { r.w.Accept(r.effects.AwaitRecovery()) }) // a crash loop or a dead consumer says more
 	r.effects.AwaitLoops()
 	if r.w.Spec.MindsRepeats() && !r.w.Over() && r.a.Length != search.BriefRounds {
 		r.settle(true)

@@ -7,12 +7,14 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"trial/internal/program"
 	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 	"trial/internal/service/search"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
@@ -142,6 +144,31 @@ func TestARunJudgesTheEffectsOfEachRound(t *testing.T) {
 			}
 			if o.Failure != nil {
 				match(t, o.Failure.Text(), c.text)
+			}
+		})
+	}
+}
+
+func TestAServiceMustWorkAgainAlthoughItsGuaranteeNeedsNoOutput(t *testing.T) {
+	for name, c := range map[string]struct {
+		stand
+		resumes int // the number of the first record that has an effect again
+		verdict report.Verdict
+	}{
+		"at-most-once":          {stand{kind: promise.AtMostOnce}, 1000, report.Fail},
+		"a suspended guarantee": {stand{unless: []string{"crashes"}}, 1000, report.Fail},
+		"it resumes late":       {stand{kind: promise.AtMostOnce}, 125, report.Pass},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c.faults, c.work = "1s kill app-1 for 1s", func(key string) ([]string, time.Duration) {
+				if n, _ := strconv.Atoi(strings.TrimPrefix(key, "rec-")); n > 30 && n < c.resumes {
+					return nil, 0
+				}
+				return []string{key}, 0
+			}
+			if o := c.run(t).ended; o.Verdict() != c.verdict || o.Failure != nil && o.Failure.Promise != rounds.ReplicasWork {
+				t.Errorf("%s: %+v", o.Verdict(), o.Failure)
 			}
 		})
 	}

@@ -3,13 +3,13 @@ package world
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
-	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -18,7 +18,6 @@ import (
 	"trial/internal/program/supervisor"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
-	"trial/internal/xslices"
 )
 
 // peer has the events of a connection that HTTP does not need.
@@ -117,27 +116,6 @@ const RequestTimeout = 30 * time.Second
 
 var errNoResponse = errors.New("no response")
 
-// Route is a request of the load as the user wrote it, with the machine that gets it.
-type Route struct{ Machine, Request string }
-
-// Responsiveness says how a machine has treated the requests of a route.
-type Responsiveness struct {
-	Route
-	answered time.Duration
-	// Ignored has the times at which the requests since its last response were sent, if they have timed out.
-	Ignored []time.Duration
-}
-
-func (w *World) noteResult(to Route, sent time.Duration, err error) {
-	r := xslices.FindOrAdd(&w.Responses, Responsiveness{Route: to}, func(r *Responsiveness) bool { return r.Route == to })
-	isServed := func(x Responsiveness) bool { return x.Request == to.Request && x.answered > 0 } // otherwise it may be a long poll
-	if err == nil {
-		r.answered, r.Ignored = w.Now(), nil
-	} else if errors.Is(err, errNoResponse) && sent > r.answered && slices.ContainsFunc(w.Responses, isServed) {
-		r.Ignored = append(r.Ignored, sent)
-	}
-}
-
 // Response is what a request of the load has got.
 type Response struct {
 	Status  int
@@ -163,7 +141,7 @@ type clientConn struct {
 func (w *World) Request(to *program.Machine, template, line string, x spec.Template, done func(resp Response, err error)) {
 	sent := w.Now()
 	c := &clientConn{done: func(resp Response, err error) {
-		w.noteResult(Route{to.Name(), template}, sent, err)
+		w.NoteResult(Route{to.Name(), template}, sent, resultOf(resp.Status, err), fmt.Sprint(cmp.Or(err, fmt.Errorf("status %d", resp.Status))))
 		done(resp, err)
 	}}
 	if to.Withdrawn() { // as by a Service of Kubernetes without endpoints

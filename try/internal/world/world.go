@@ -59,8 +59,8 @@ type World struct {
 	OnTick []func()
 	// Retired has the machines that a handover has stopped for the rest of the run.
 	Retired []string
-	// Responses has an entry for each route that has had a request.
-	Responses []Responsiveness
+	// Routes has an entry for each route that has had a request.
+	Routes []RouteHistory
 
 	Config
 	compiled map[string][]string // the results of goFiles, which each record of an accepted mistake needs

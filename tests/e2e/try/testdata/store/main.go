@@ -34,6 +34,13 @@ func main() {
 	if len(os.Args) == 1 && bug == "unsynced-snapshot" {
 		loadSnapshot(restarted)
 	}
+	if bug == "recovers-late" && restarted {
+		time.AfterFunc(2*time.Minute, func() {
+			mu.Lock()
+			defer mu.Unlock()
+			_ = json.Unmarshal(saved, &data)
+		})
+	}
 	switch name, _ := os.Hostname(); {
 	case bug == "gossips":
 		gossip()

@@ -1,0 +1,34 @@
+package service
+
+import (
+	"strings"
+	"testing"
+
+	"trial/faults"
+	"trial/internal/xslices"
+)
+
+func TestTheDefaultHasVolumeAndALongLifeAfterARestart(t *testing.T) {
+	for _, c := range []struct {
+		sample, name, want string
+		change             func(*Setting)
+	}{
+		{"relay", "a burst", "burst for 6s", func(*Setting) {}},
+		{"store", "a burst", "burst for 3s", func(*Setting) {}},
+		{"relay", "a burst", "burst for 30s", func(s *Setting) { s.BurstWork = 200 }},
+		{"store", "minutes of work after a restart", "kill app-1, app-2 for 1s; kill db for 1s; watch for 190s", func(*Setting) {}},
+		{"relay", "minutes of work after a restart", "stop app-1, app-2 for 1s; watch for 190s", func(s *Setting) {
+			s.Suspends = func(f faults.Fault) bool { return f.Action == faults.Kill }
+		}},
+	} {
+		s := sampleSearches()[c.sample]
+		c.change(s.Setting)
+		x := xslices.Find(s.Selected(), func(x *Situation) bool { return x.Name == c.name })
+		if x == nil || !x.Likely() || x.Quick() || x.Size != nil {
+			t.Fatalf("%s of %s: %+v", c.name, c.sample, x)
+		}
+		if got := strings.Join(xslices.Map(x.Round, faults.Fault.String), "; "); got != c.want {
+			t.Errorf("%s of %s is %q, want %q", c.name, c.sample, got, c.want)
+		}
+	}
+}
