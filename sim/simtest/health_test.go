@@ -94,7 +94,7 @@ func TestALiveServiceMustWorkAgainAlthoughItsCheckNeedsNoEffects(t *testing.T) {
 				}
 				return nil
 			})
-			time.AfterFunc(12*time.Second, func() { c.Fault("kill app-1 for 1s") })
+			time.AfterFunc(12*time.Second, func() { c.Fault("stop app-1 for 1s") })
 			trickleOrders(c, time.Second, 20)
 			charges.InOrderByKey(c.Acked("orders"))
 		})

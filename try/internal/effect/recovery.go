@@ -43,14 +43,14 @@ func (t *Tracker) AwaitRecovery() (v ruling.Ruling) {
 		if l.failure == nil || w.Waiting.Hasty() {
 			limit = world.SettleLimit
 		}
-		return isTried(l) && w.Now() < began+limit+w.Witness.Pace.Slack()
+		return isTried(l) && probed < began+limit+w.Witness.Pace.Slack()
 	}
 	for ; !w.Over() && !v.Failed() && slices.ContainsFunc(open, lasts); open = t.lapses() {
 		w.Enter("waiting for the services to work again")
 		probed = w.Now()
 		t.traffic.Resume()
 		t.traffic.SendToEachInstance()
-		t.Watch(max(time.Second, (probed-began)/2))
+		t.Watch(min(max(time.Second, (probed-began)/2), time.Minute))
 		v = t.Settle(false)
 	}
 	for _, l := range xslices.Filter(open, func(l lapse) bool { return len(l.tries) >= sequence.LeastTries }) {
@@ -78,7 +78,7 @@ func (t *Tracker) lapses() []lapse {
 }
 
 func (t *Tracker) lapseOfRoute(r world.RouteHistory) lapse {
-	l, m := lapse{subject: r.Request, tries: r.Failures, hangs: r.Last == world.TimedOut}, t.w.Machine(r.Machine)
+	l, m := lapse{subject: t.w.Spec.Hide(r.Request), tries: r.Failures, hangs: r.Last == world.TimedOut}, t.w.Machine(r.Machine)
 	l.text = t.w.Spec.Hide(fmt.Sprintf("%s has not succeeded since %s, in %s. The last result: %s", strings.TrimSuffix(r.Request+" on "+r.Machine, " on "),
 		promise.When(r.Failures[0]), phrase.Count(len(r.Failures), "attempt"), r.Why))
 	switch {

@@ -92,7 +92,9 @@ func (t *Traffic) SendOne(k int) {
 func (t *Traffic) SendToEachInstance() {
 	for k, l := range t.w.Spec.Loads {
 		n := 1
-		if l.Request != "" || l.Steps != nil {
+		if c := t.commander(k); c != nil {
+			c.next = 0 // whatever its rate
+		} else if l.Request != "" || l.Steps != nil {
 			n = slices.Max(xslices.Map(t.w.Machines, func(m *program.Machine) int { return len(m.Service.Machines()) }))
 		}
 		for range n {
