@@ -23,12 +23,19 @@ func (l *lister) longLives() {
 	l.vary(likely, Sequences, "minutes of work after a restart", l.restarts()...)
 }
 
-// volume returns how long a burst may last for a fixed amount of work, but at least three seconds. A plain consumer gets 6,000 records,
-// and its busiest instance up to three quarters of them, which exceeds a limit of 4,096. Each call to a peer adds half of a record's work.
+// volume returns how long a burst may last for a fixed amount of work, but at least three seconds. A plain consumer gets 5,000 records,
+// and its busiest instance up to three quarters of them. A call to a peer adds half of a record's work; a transaction, and the fault-free
+// run that a result is compared with, each add as much again.
 func (l *lister) volume() clock.Duration {
-	const work, least = 6000, 3
+	const work, least = 5000, 3
 	halves := 2
+	if l.Compares {
+		halves += 2
+	}
 	for _, s := range l.Services {
+		if s.Transactional {
+			halves += 2
+		}
 		for _, p := range s.Peers {
 			halves += p.Calls
 		}

@@ -13,9 +13,9 @@ func TestTheDefaultHasVolumeAndALongLifeAfterARestart(t *testing.T) {
 		sample, name, want string
 		change             func(*Setting)
 	}{
-		{"relay", "a burst", "burst for 6s", func(*Setting) {}},
+		{"relay", "a burst", "burst for 5s", func(*Setting) {}},
 		{"store", "a burst", "burst for 3s", func(*Setting) {}},
-		{"relay", "a burst", "burst for 30s", func(s *Setting) { s.BurstWork = 200 }},
+		{"relay", "a burst", "burst for 25s", func(s *Setting) { s.BurstWork = 200 }},
 		{"store", "minutes of work after a restart", "kill app-1, app-2 for 1s; kill db for 1s; watch for 190s", func(*Setting) {}},
 		{"relay", "minutes of work after a restart", "stop app-1, app-2 for 1s; watch for 190s", func(s *Setting) {
 			s.Suspends = func(f faults.Fault) bool { return f.Action == faults.Kill }
