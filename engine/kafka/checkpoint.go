@@ -129,7 +129,7 @@ func (b *Broker) readCheckpoints(v *volume, done func(error)) {
 
 // checkpointNow returns the current content for a checkpoint file.
 func (b *Broker) checkpointNow(v *volume, c *checkpoint) map[string]int64 {
-	now := map[string]int64{}
+	now := make(map[string]int64, len(c.written))
 	keep := func(dir string) {
 		if offset, ok := c.written[dir]; ok {
 			now[dir] = offset

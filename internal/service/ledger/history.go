@@ -141,7 +141,7 @@ func (h *History) AddFact(at time.Duration, node string, fact engine.Fact) {
 		}
 	}
 	if e := BrokerEventOf(at, node, fact); e.Kind != "" && !isInternal(e.In.Topic) {
-		h.Brokers = append(h.Brokers, e)
+		h.Brokers = xslices.AppendLong(h.Brokers, e)
 	}
 }
 
