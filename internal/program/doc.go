@@ -27,8 +27,8 @@
 // # Shortcuts
 //
 // idle.go decides when a machine is idle. Then a poll or futex wait lasts up to five times its timeout or 500 ms,
-// whichever is longer. While the machine has uncommitted records, a short wait grows only to 20 ms. Brokers delay empty
-// fetches after a second without activity. After thousands of short waits, or in an empty loop, a thread rests for up
+// whichever is longer. While the machine has uncommitted records, a short wait grows only to 20 ms. Empty fetch responses
+// are held after a second without activity. After thousands of short waits, or in an empty loop, a thread rests for up
 // to 500 ms, and after a burst of 500 new processes each further one takes 10 ms. Go's monitor thread wakes every 2 s,
 // unless the process computes or the user's code waits in a system call. psql and pg_isready skip Debian's wrapper
 // script. A Program in a Go test gets only [SmallShortcuts].

@@ -38,8 +38,8 @@ func Park(s *Stage, patience clock.Duration) {
 	}
 	r.parking.allowed, r.parking.patience = true, patience
 	for i := range r.Plan.Faults { // so removing one of them while shrinking doesn't shift the heartbeats for the others
-		if f := &r.Plan.Faults[i]; r.hitsBrokers(f) {
-			r.awakeUntil(min(f.At, r.faultsEnd()))
+		if f := &r.Plan.Faults[i]; f.At < r.faultsEnd() && r.hitsBrokers(f) {
+			r.awakeUntil(f.At)
 		}
 	}
 	r.checkParking()
