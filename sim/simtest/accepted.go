@@ -39,6 +39,9 @@ func (r *runner) mistakes(t testing.TB) baseline.List {
 		if err != nil {
 			t.Fatal(escape.Text(err.Error()))
 		}
+		for _, e := range all.Kept() {
+			gotest.WarnIfGone(e.Trial, baseline.FileName)
+		}
 		r.file = new(all.For(r.trialName()))
 	}
 	return *r.file

@@ -227,6 +227,9 @@ func (x *executor) runAndCompare(run *ran, a attempt) {
 	} else {
 		run.outcome = x.run(first, nil, "")
 	}
+	if !x.live && run.key() != "" { // nothing can interrupt the second run
+		defer gotest.PrintAtTimeout(x.root, run.printed(0).String(), x.replayLine(run.in))()
+	}
 	isSample := run.in.twice && run.result.Events < manyEvents
 	if x.needsAllRules(&run.outcome) || x.repeats() && (isSample || run.key() != "") && !run.endsTest() {
 		x.compare(run, x.repeat(second, ""), a)
@@ -287,8 +290,10 @@ func (x *executor) judged(a search.Attempt, run *ran) *search.Outcome {
 	if s := run.survey; s != nil && a.Situation != nil {
 		o.Seen.Services, o.Seen.Outlasted, o.Missed, o.AsPlanned, o.Misplaced = s.Services, s.Outlasted, s.Missed, !s.Deviates, len(s.Misplaced) > 0
 	} else if run.in.isCase || !o.AsPlanned {
-		o.Missed = run.missed()
-		o.AsPlanned = o.Missed == ""
+		why := run.missed()
+		if o.AsPlanned = why == ""; !o.AsPlanned {
+			o.Missed = why + "; correct it or delete it"
+		}
 	}
 	// Two runs of one seed that differ end the test, with one exception: a pass in the second build only becomes INCOMPLETE. Its author
 	// has run plain go test, and has not asked for runs that repeat.

@@ -97,23 +97,22 @@ func (r *runner) aimAgain(stored input, passed *ran) (list []input) {
 
 // missed says why a run of a regression case no longer tests what it was saved for, or returns "".
 func (run *ran) missed() string {
-	const remedy = "; correct it or delete it"
 	in, struck := run.in, xslices.Filter(run.script.story, func(f promise.Fault) bool { return f.Own == 0 })
 	why := ""
 	if len(struck) == 0 && len(in.round)+len(in.plan.Faults) > 0 {
-		why = "its faults no longer interrupt any work; delete it, or restore its workload"
+		why = "its faults no longer interrupt any work"
 	}
 	if len(in.plan.Faults) <= fewFaults { // a longer list isn't minimal, and some of its faults may never have struck
 		for _, f := range in.plan.Faults {
 			if i := slices.IndexFunc(struck, func(s promise.Fault) bool { return s.Text == f.String() }); i >= 0 {
 				struck = slices.Delete(struck, i, i+1)
 			} else {
-				why = fmt.Sprintf("its fault %q no longer strikes", f) + remedy
+				why = fmt.Sprintf("its fault %q no longer strikes", f)
 			}
 		}
 	}
 	if name := run.absentInstance(); name != "" {
-		why = "the test no longer starts " + name + remedy
+		why = "the test no longer starts " + name
 	}
 	if in.isVariant && (why != "" || in.hitsOthers) {
 		return in.missed
@@ -189,7 +188,7 @@ func (r *runner) announce(t testing.TB, in *input, o *outcome) (reported func())
 	if in.final || !r.repeats() || o.endsTest() { // it is neither shrunk nor new
 		return func() {}
 	}
-	report, replay := r.describe(in.attempt, o, o, shrinking{runs: -1}), r.replayLine(*in)
+	report, replay := r.describe(in.attempt, o, o, shrinking{}), r.replayLine(*in)
 	if in.stored == "" && len(in.plan.Faults) > fewFaults && r.inputOf(in.plan.Seed).shrunk() == in.shrunk() {
 		replay = r.line(gotest.SeedVariable(in.plan.Seed)) // shorter, and it shrinks the failure
 	}

@@ -138,6 +138,9 @@ func (x *executor) tellPass(judged *search.Outcome) {
 	if run.differs != "" {
 		x.leaveOut(t, "determinism", run.differs)
 	}
+	if why := run.missed(); why != "" && x.search.Replays && in.replay == "" {
+		x.printWarning(t, "this replay does not prove a fix, because "+why+"; run the whole test")
+	}
 	if len(judged.Met.Accepted) > 0 {
 		state = overview.Known
 	}

@@ -17,7 +17,7 @@ import (
 
 // A Store is named after its test, so renaming a test or a subtest would silently retire its regression cases.
 
-// claimed has the stores that tests have opened, and the top-level tests of these.
+// claimed has the stores that tests have opened, the top-level tests of these, and the names from WarnIfGone.
 var claimed sync.Map
 
 var checkSources sync.Once
@@ -27,8 +27,10 @@ var checkSources sync.Once
 func claim(t testing.TB, s Store) {
 	claimed.Store(s, true)
 	checkSources.Do(func() {
-		for _, orphan := range withoutTest() {
-			warn("the regression cases in %s belong to no test; rename the folder after its test, or delete it", orphan)
+		for _, s := range stores() {
+			if s.hasNoTest() {
+				warn("the regression cases in %s belong to no test; rename the folder after its test, or delete it", s)
+			}
 		}
 	})
 	top := topLevel(t)
@@ -71,24 +73,37 @@ func (s Store) topLevel() string {
 
 var testFunction = regexp.MustCompile(`(?m)^func ((?:Test|Fuzz)[\pL\pN_]*)\(`)
 
-// withoutTest returns the stores whose top-level test is in no source file, whatever its build tags are.
-func withoutTest() []Store {
-	orphans, dir := stores(), os.DirFS(FirstDir)
-	sources, _ := fs.Glob(dir, "*_test.go")     // the pattern is valid
-	if len(orphans) == 0 || len(sources) == 0 { // a binary may run without its sources
-		return nil
-	}
+// testsInSource returns the stores of the package's top-level tests, whatever their build tags are. It returns nil if it can't tell,
+// as for a binary that runs without its sources.
+var testsInSource = sync.OnceValue(func() (all []Store) {
+	dir := os.DirFS(FirstDir)
+	sources, _ := fs.Glob(dir, "*_test.go") // the pattern is valid
 	for _, name := range sources {
 		text, err := fs.ReadFile(dir, name)
 		if err != nil {
 			return nil
 		}
 		for _, m := range testFunction.FindAllStringSubmatch(string(text), -1) {
-			orphans = slices.DeleteFunc(orphans, func(s Store) bool { return s.topLevel() == StoreOf(m[1], 1).topLevel() })
+			all = append(all, StoreOf(m[1], 1))
 		}
 	}
-	return orphans
+	return all
+})
+
+// hasNoTest reports whether the top-level test of a store is in no source file.
+func (s Store) hasNoTest() bool {
+	return testsInSource() != nil && !slices.ContainsFunc(testsInSource(), func(test Store) bool { return test.topLevel() == s.topLevel() })
 }
+
+// WarnIfGone warns, once, if a file has a regression case for a Go test that doesn't exist. It ignores other names.
+func WarnIfGone(test, file string) {
+	test, _, _ = strings.Cut(test, " ") // the number of a call follows
+	if _, isKnown := claimed.LoadOrStore(test, true); !isKnown && goTestName.MatchString(test) && StoreOf(test, 1).hasNoTest() {
+		warn("a regression case in %s belongs to %s, which doesn't exist; update its trial: key, or delete it", file, test)
+	}
+}
+
+var goTestName = regexp.MustCompile(`^(Test|Fuzz)[\pL\pN_]*(/|$)`)
 
 // topLevel returns the top-level test of a subtest, which package testing doesn't export. It returns t if it can't tell.
 func topLevel(t testing.TB) testing.TB {

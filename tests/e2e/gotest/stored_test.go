@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/internal/report/overview"
+	"trial/internal/service/baseline"
 	"trial/internal/service/coverage"
 	"trial/sim/simtest"
 	"trial/sim/simtest/gen"
@@ -151,7 +152,8 @@ func TestRegressionCasesWithoutATestGetAWarning(t *testing.T) {
 	}
 	source := "func TestOfAnotherPlatform(t *testing.T) {}\nfunc " + t.Name() + "(t *testing.T) {}\n"
 	usertest.Must(t, os.WriteFile(filepath.Join(u.dir, "shop_test.go"), []byte(source), 0o666))
-	output := u.run("right", `.*warning: [^\n]*TestRenamed .*warning: [^\n]*\+renamed.*\nPASS\n`, "SIM_RUNS=1")[0]
+	usertest.Must(t, baseline.Add(filepath.Join(u.dir, baseline.FileName), baseline.Entry{Trial: "TestGone", Kind: "lost", Faults: "calm"}))
+	output := u.run("right", `.*warning: [^\n]*TestGone.*warning: [^\n]*TestRenamed .*warning: [^\n]*\+renamed.*\nPASS\n`, "SIM_RUNS=1")[0]
 	if n := strings.Count(output, "rename the folder"); n != 2 {
 		t.Errorf("%d warnings:\n%s", n, output)
 	}
