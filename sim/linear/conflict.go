@@ -15,7 +15,6 @@ import (
 	"trial/internal/linsearch"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
-	"trial/sim/trialrun"
 )
 
 // conflict is the error for a key without a linearization. It looks for the operations to blame only when its text is needed, because
@@ -80,7 +79,7 @@ func (c *conflict[I, O]) Error() string {
 	}
 	b.WriteString(":")
 	for _, o := range c.core {
-		fmt.Fprintf(&b, "\n  %s to %s  %s  %s", micros(o.calledAt), micros(o.returnedAt), trialrun.Name(o.client), c.h.describe(&o))
+		fmt.Fprintf(&b, "\n  %s to %s  %s  %s", micros(o.calledAt), micros(o.returnedAt), o.name, c.h.describe(&o))
 	}
 	return b.String()
 }

@@ -5,7 +5,8 @@
 //	op := history.Get(host, "color") // before the client sends the request
 //	op.Return("red")                 // when the response arrives
 //
-// In a simulation, put the history into trialrun.Cast.History. Elsewhere, call its Check method. [Register], [KV] and [Log] have
+// In a simulation, put the history into trialrun.Cast.History. In a test of package simtest, the client is a Cluster.Caller, and
+// Cluster.Linearizable checks the history. Elsewhere, call its Check method. [Register], [KV] and [Log] have
 // built-in models; [New] takes your own [Model].
 //
 // An operation that never returns, because of a timeout or a crash, has an unknown outcome. It may take effect once, at any time

@@ -16,6 +16,20 @@ import (
 	"trial/sim/trialrun"
 )
 
+// Client is who calls an operation: an engine.Host, or a Caller of package simtest.
+type Client interface {
+	Node() engine.NodeID
+	Now() clock.Instant
+}
+
+// nameOf returns the name of a client in a failure.
+func nameOf(client Client) string {
+	if c, ok := client.(interface{ CallerName() string }); ok {
+		return c.CallerName()
+	}
+	return trialrun.Name(client.Node())
+}
+
 // Op is an operation that a client has called. If it has retried the request, all attempts are one Op.
 type Op[O any] struct {
 	onReturn  func(O)
@@ -35,12 +49,13 @@ const never = math.MaxInt64
 // operation has event numbers beside its times, so that two events at one instant have an order too.
 type operation[I, O comparable] struct {
 	client               engine.NodeID
+	name                 string // of the client
 	in                   I
 	out                  O
 	call, ret            int64
 	calledAt, returnedAt clock.Instant
 	discarded            bool
-	label                linsearch.Label // nil unless its host is one
+	label                linsearch.Label // nil unless its client is one
 }
 
 func (o *operation[I, O]) isKnown() bool { return o.ret != never }
@@ -61,13 +76,13 @@ type history[I, O comparable] struct {
 
 // begin records a call. convert turns the caller's result into the model's output, and into further operations that this result
 // implies.
-func begin[R any, I, O comparable](h *history[I, O], host engine.Host, in I, convert func(R) (O, []operation[I, O])) *Op[R] {
+func begin[R any, I, O comparable](h *history[I, O], client Client, in I, convert func(R) (O, []operation[I, O])) *Op[R] {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.events++
 	i := len(h.ops)
-	label, _ := host.(linsearch.Label)
-	h.ops = append(h.ops, operation[I, O]{client: host.Node(), in: in, call: h.events, ret: never, calledAt: host.Now(), label: label})
+	label, _ := client.(linsearch.Label)
+	h.ops = append(h.ops, operation[I, O]{client: client.Node(), name: nameOf(client), in: in, call: h.events, ret: never, calledAt: client.Now(), label: label})
 	end := func(change func(o *operation[I, O])) {
 		h.mu.Lock()
 		defer h.mu.Unlock()
@@ -80,7 +95,7 @@ func begin[R any, I, O comparable](h *history[I, O], host engine.Host, in I, con
 		end(func(o *operation[I, O]) {
 			out, implied := convert(result)
 			h.events++
-			o.out, o.ret, o.returnedAt = out, h.events, host.Now()
+			o.out, o.ret, o.returnedAt = out, h.events, client.Now()
 			whole := *o
 			for _, part := range implied {
 				whole.in, whole.out = part.in, part.out

@@ -1,10 +1,6 @@
 package linear
 
-import (
-	"slices"
-
-	"trial/engine"
-)
+import "slices"
 
 // KV is the history of a key-value store. A key that was never written has the value "", so record a delete as a Put of "".
 type KV struct{ history[access, string] }
@@ -17,19 +13,19 @@ func NewKV() *KV {
 }
 
 // Get records the start of a read. Its result is the value.
-func (h *KV) Get(host engine.Host, key string) *Op[string] {
-	return beginAccess(&h.history, host, access{verb: "get", key: key, reads: true})
+func (h *KV) Get(client Client, key string) *Op[string] {
+	return beginAccess(&h.history, client, access{verb: "get", key: key, reads: true})
 }
 
 // Put records the start of a write. Its result is ignored.
-func (h *KV) Put(host engine.Host, key, value string) *Op[string] {
-	return beginAccess(&h.history, host, access{verb: "put", key: key, value: value, writes: true})
+func (h *KV) Put(client Client, key, value string) *Op[string] {
+	return beginAccess(&h.history, client, access{verb: "put", key: key, value: value, writes: true})
 }
 
 // Swap records the start of a compare-and-swap, which writes value if the key has the value old. Its result is the value that it
 // found, which is old if it succeeded.
-func (h *KV) Swap(host engine.Host, key, old, value string) *Op[string] {
-	return beginAccess(&h.history, host, access{verb: "swap", key: key, old: old, value: value, reads: true, writes: true})
+func (h *KV) Swap(client Client, key, old, value string) *Op[string] {
+	return beginAccess(&h.history, client, access{verb: "swap", key: key, old: old, value: value, reads: true, writes: true})
 }
 
 // Register is the history of a single value, which is "" at first.
@@ -43,13 +39,13 @@ func NewRegister() *Register {
 }
 
 // Read records the start of a read. Its result is the value.
-func (h *Register) Read(host engine.Host) *Op[string] {
-	return beginAccess(&h.history, host, access{verb: "read", reads: true})
+func (h *Register) Read(client Client) *Op[string] {
+	return beginAccess(&h.history, client, access{verb: "read", reads: true})
 }
 
 // Write records the start of a write. Its result is ignored.
-func (h *Register) Write(host engine.Host, value string) *Op[string] {
-	return beginAccess(&h.history, host, access{verb: "write", value: value, writes: true})
+func (h *Register) Write(client Client, value string) *Op[string] {
+	return beginAccess(&h.history, client, access{verb: "write", value: value, writes: true})
 }
 
 // access is an operation on a register. One that both reads and writes is a compare-and-swap.
@@ -58,8 +54,8 @@ type access struct {
 	reads, writes         bool
 }
 
-func beginAccess(h *history[access, string], host engine.Host, a access) *Op[string] {
-	return begin(h, host, a, func(result string) (string, []operation[access, string]) {
+func beginAccess(h *history[access, string], client Client, a access) *Op[string] {
+	return begin(h, client, a, func(result string) (string, []operation[access, string]) {
 		if !a.reads {
 			result = ""
 		}

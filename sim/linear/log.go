@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/engine"
 	"trial/internal/phrase"
 )
 
@@ -23,16 +22,16 @@ func NewLog() *Log {
 }
 
 // Append records the start of an append. Its result is the offset of the new entry.
-func (h *Log) Append(host engine.Host, value string) *Op[int] {
-	return begin(&h.history, host, logCall{kind: appending, value: value}, func(offset int) (logResult, []logOperation) {
+func (h *Log) Append(client Client, value string) *Op[int] {
+	return begin(&h.history, client, logCall{kind: appending, value: value}, func(offset int) (logResult, []logOperation) {
 		return logResult{n: offset}, nil
 	})
 }
 
 // Read records the start of a read from an offset. Its result is the next limit entries, or fewer if the log ends before. A limit of
 // 0 reads to the end.
-func (h *Log) Read(host engine.Host, offset, limit int) *Op[[]string] {
-	return begin(&h.history, host, logCall{kind: reading, offset: offset, limit: limit}, func(values []string) (logResult, []logOperation) {
+func (h *Log) Read(client Client, offset, limit int) *Op[[]string] {
+	return begin(&h.history, client, logCall{kind: reading, offset: offset, limit: limit}, func(values []string) (logResult, []logOperation) {
 		var entries []logOperation
 		for i, value := range values {
 			if c := (logCall{kind: entry, offset: offset + i, value: value}); !h.seen[c] {

@@ -3,8 +3,6 @@ package linear
 import (
 	"fmt"
 	"slices"
-
-	"trial/engine"
 )
 
 // Model is a single-threaded implementation of your system, with the state S, the input I and the output O. This is a counter:
@@ -55,9 +53,9 @@ func New[S, I, O comparable](m Model[S, I, O]) *History[I, O] {
 	return h
 }
 
-// Call records that the client on a host starts an operation.
-func (h *History[I, O]) Call(host engine.Host, input I) *Op[O] {
-	return begin(&h.history, host, input, func(out O) (O, []operation[I, O]) { return out, nil })
+// Call records that a client starts an operation.
+func (h *History[I, O]) Call(client Client, input I) *Op[O] {
+	return begin(&h.history, client, input, func(out O) (O, []operation[I, O]) { return out, nil })
 }
 
 // withResult describes an operation. result is "" if it has none.

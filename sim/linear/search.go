@@ -13,7 +13,6 @@ import (
 	"trial/engine"
 	"trial/internal/linsearch"
 	"trial/internal/xslices"
-	"trial/sim/trialrun"
 )
 
 // Porcupine's usual encoding of an unknown outcome is an operation that returns at the end of time. Its search then tries every
@@ -149,7 +148,7 @@ func newProblem[S, I, O comparable](init S, step func(S, I) (S, O), ops []operat
 				if o.label != nil {
 					return o.label.OperationText()
 				}
-				return fmt.Sprintf("%s at %s: %s", trialrun.Name(o.client), micros(o.calledAt), describe(o))
+				return fmt.Sprintf("%s at %s: %s", o.name, micros(o.calledAt), describe(o))
 			},
 			DescribeState: func(state any) string { // the page inserts it as HTML
 				return html.EscapeString(strings.Join(xslices.Map(state.(*worlds[S]).list, func(w world[S]) string { return fmt.Sprintf("%+v", w.state) }), " or "))

@@ -2,6 +2,8 @@ package simtest
 
 import (
 	"errors"
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -36,4 +38,34 @@ func TestAnAdminCallSucceedsIfOnlyItsResponseIsLost(t *testing.T) {
 			t.Errorf("%s: %s", name, text)
 		}
 	}
+}
+
+func TestAReassignmentChangesTheReplicationFactor(t *testing.T) {
+	cfg := Config{Brokers: 4, Topics: []Topic{{Name: "orders"}}, Set: map[string]string{"min.insync.replicas": "2"}}
+	_, _, o := try(t, cfg, func(c *Cluster) error {
+		shop, audit := c.Producer("shop"), c.Consumer("audit", "orders")
+		shop.SendEvery(100*time.Millisecond, 200, "orders", func(i int) (key, value string) { return "", fmt.Sprint(i) })
+		isOn := func(brokers ...string) Condition {
+			return That(fmt.Sprint("in sync on ", brokers), func() bool {
+				return slices.Equal(slices.Sorted(slices.Values(c.Replicas("orders", 0))), brokers) && len(c.ISR("orders", 0)) == len(brokers)
+			})
+		}
+		for _, brokers := range [][]string{{"n1", "n2", "n3", "n4"}, {"n2"}, {"n1", "n3"}} {
+			c.Must(c.Reassign("orders", 0, brokers...))
+			c.Await(isOn(brokers...))
+			c.RunFor(2 * time.Second)
+		}
+		c.Check(errors.Is(c.CancelReassignment("orders", 0), kerr.NoReassignmentInProgress), "a completed move was cancelled")
+		c.Check(errors.Is(c.Reassign("orders", 0, "n1", "n1"), kerr.InvalidReplicaAssignment), "a broker has two replicas")
+		c.Stop("n4")
+		c.RunFor(5 * time.Second)
+		c.Must(c.Reassign("orders", 0, "n1", "n3", "n4"))
+		c.Await(That("n4 added", func() bool { return len(c.Replicas("orders", 0)) == 3 }))
+		c.Must(c.CancelReassignment("orders", 0))
+		c.Await(isOn("n1", "n3"), shop.Settled())
+		c.Calm()
+		c.Await(audit.HasAllOf(shop))
+		return nil
+	})
+	says(t, o, "")
 }

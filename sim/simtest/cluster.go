@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -31,6 +32,7 @@ type Cluster struct {
 	rng        *rand.Rand
 	admin      *run.Admin
 	producers  []*Producer
+	callers    []Caller // guarded by mu
 	feeds      []*feed
 	fed        workload
 	where      func() string
@@ -272,6 +274,33 @@ func (c *Cluster) DeleteTopic(name string) error {
 func (c *Cluster) CreatePartitions(topic string, count int) error {
 	c.script.call(c, "CreatePartitions %s %d", topic, count)
 	return c.ask(func(a *run.Admin) *run.Asked { return a.CreatePartitions(topic, clamp32(count)) })
+}
+
+// Reassign starts to move a partition to other brokers, the preferred leader first. Their number is its new replication factor. As
+// in Kafka, the call returns once the controller has accepted it, and the old replicas stay until the new ones are in sync:
+//
+//	c.Must(c.Reassign("orders", 0, "n1", "n2", "n3", "n4"))
+//	c.Await(simtest.That("four replicas in sync", func() bool { return len(c.ISR("orders", 0)) == 4 }))
+func (c *Cluster) Reassign(topic string, partition int, brokers ...string) error {
+	c.script.call(c, "Reassign %s-%d %v", topic, partition, brokers)
+	if len(brokers) == 0 || slices.ContainsFunc(brokers, func(name string) bool { return !slices.Contains(c.brokers, name) }) {
+		c.misuse("Reassign: got the brokers %q; name some of %q", brokers, c.brokers)
+	}
+	return c.reassign(topic, partition, brokers)
+}
+
+// CancelReassignment returns a partition to the replicas that it had before Reassign. If the move has already completed, the error
+// wraps kerr.NoReassignmentInProgress.
+func (c *Cluster) CancelReassignment(topic string, partition int) error {
+	c.script.call(c, "CancelReassignment %s-%d", topic, partition)
+	return c.reassign(topic, partition, nil)
+}
+
+func (c *Cluster) reassign(topic string, partition int, brokers []string) error {
+	if partition < 0 {
+		c.misuse("partition %d of %s can't exist", partition, topic)
+	}
+	return c.ask(func(a *run.Admin) *run.Asked { return run.Reassign(a, topic, clamp32(partition), brokers) })
 }
 
 // SetTopicConfig sets a config of a topic and waits for the result. The value "" restores the default. The checkers

@@ -51,13 +51,14 @@ type LiveFunction interface {
 // Its methods, from [Cluster]:
 //
 //	guarantees  Acked, Effects, Topic, Transaction, NoCrashLoop, NoEndlessRebalancing; InSendOrder needs Run
+//	histories   Caller, Linearizable
 //	time        Await, AwaitWithin, Holds, RunFor, Now
 //	faults      Calm, Fault, Kill, PowerFail, Stop, Start, Pause, Resume, Cut, Heal
 //	clients     Producer, TransactionalProducer, Consumer, GroupConsumer, ShareConsumer
 //	assertions  Check, Must, Error, Errorf, Fatal, Fatalf, FailNow, Failed, Logf, Helper
 //	state       Leader, ISR, Replicas, Controller, Partitions, HighWatermark, Stage, Seed, Rand
 //	groups      CommittedOffset, Lag, Rebalances
-//	admin       CreateTopic, DeleteTopic, CreatePartitions, SetTopicConfig, SetGroupConfig
+//	admin       CreateTopic, DeleteTopic, CreatePartitions, Reassign, CancelReassignment, SetTopicConfig, SetGroupConfig
 //	access      RunAs, SetUser, RemoveUser, AddACL, RemoveACL, SetQuota, RemoveQuota
 //
 // # Fault scenarios

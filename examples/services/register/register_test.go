@@ -1,20 +1,19 @@
-// Package register checks a service on franz-go against a porcupine model of its own.
+// Package register checks that a service on franz-go is linearizable.
 package register
 
 import (
 	"context"
 	"fmt"
 	"io"
-	"math"
 	"net/http"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/anishathalye/porcupine"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"trial/sim/linear"
 	"trial/sim/simtest"
 )
 
@@ -67,30 +66,24 @@ func call(replica int, value string) (result string, ok bool) {
 	return string(body), err == nil && resp.StatusCode == http.StatusOK
 }
 
-var model = porcupine.Model{
-	Init: func() any { return "" },
-	Step: func(state, written, read any) (bool, any) {
-		if written != "" {
-			return true, written
-		}
-		return read == state, state
-	},
-}
-
 func linearizable(c *simtest.LiveCluster, staleReads bool) {
 	c.Service("register", 2, func(ctx context.Context, _ *simtest.Machine) error { return serve(ctx, c.Addrs(), staleReads) })
-	var history []porcupine.Operation
+	history, alice := linear.NewRegister(), c.Caller("alice")
 	for i := 0; c.Now() < time.Minute; i++ {
 		time.Sleep(500 * time.Millisecond)
-		value, begun := []string{fmt.Sprint(i), "", "", ""}[i%4], int64(c.Now())
-		result, ok := call(1+c.Rand().IntN(2), value)
-		if ok {
-			history = append(history, porcupine.Operation{Input: value, Output: result, Call: begun, Return: int64(c.Now())})
-		} else if value != "" { // a write with an unknown outcome may happen at any later time
-			history = append(history, porcupine.Operation{Input: value, Call: begun, Return: math.MaxInt64})
+		var op *linear.Op[string]
+		value := ""
+		if i%4 == 0 {
+			value = fmt.Sprint(i)
+			op = history.Write(alice, value)
+		} else {
+			op = history.Read(alice)
+		}
+		if result, ok := call(1+c.Rand().IntN(2), value); ok { // otherwise a write may take effect at any later time
+			op.Return(result)
 		}
 	}
-	c.Check(porcupine.CheckOperations(model, history), "the history of %d operations is not linearizable", len(history))
+	c.Linearizable(history)
 }
 
 var cfg = simtest.Config{

@@ -27,7 +27,7 @@ func TestWrongReplicasAreRefused(t *testing.T) {
 		" assignment=n1:n2":                         "not a list of broker ids",
 		" assignment=1:2\nnode n1 roles=controller": "the broker ids are [2 3]",
 		"\ndo 5s reassign t-3 1:2":                  "no partition t-3",
-		"\ndo 5s reassign t-0 1":                    "different brokers",
+		"\ndo 5s reassign t-0 1:1":                  "different brokers",
 		"\ndo 5s reassign t-0 1:2,2:3":              "for example",
 	} {
 		if _, err := ParsePlan("plan 2\ntopic t partitions=3 replicas=2" + lines); err == nil || !strings.Contains(err.Error(), want) {

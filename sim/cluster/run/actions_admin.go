@@ -104,6 +104,17 @@ func (a *Admin) elect(unclean bool, partition string) *Asked {
 	})
 }
 
+// Reassign moves a partition to some brokers, or cancels its reassignment if there are none. Kafka may then lose records within the
+// fault budget.
+func Reassign(a *Admin, topic string, partition int32, brokers []string) *Asked {
+	var replicas []int32
+	for _, name := range brokers {
+		replicas = append(replicas, int32(a.s.run.NodeID(name)))
+	}
+	a.s.run.outsideBudget = true
+	return a.reassign(plan.PartitionName(topic, partition), replicas)
+}
+
 // reassign moves a partition, or cancels its reassignment if replicas is nil. Like kafka-reassign-partitions.sh it is
 // a new client each time, which the operator points at a broker that is up. A long-lived client could wait for a dead
 // broker instead, and the move would begin at a random time.
@@ -114,6 +125,7 @@ func (a *Admin) reassign(partition string, replicas []int32) *Asked {
 		cfg.BootstrapServers = cfg.BootstrapServers[max(at, 0):][:1]
 	}
 	topic, p := plan.SplitPartition(partition)
+	a.s.expectReplicas(topic, p, int32(len(replicas)))
 	return a.change("reassign "+partition, kerr.NoReassignmentInProgress, func(_ *client.Admin, done func(client.AdminReply)) {
 		tool, err := client.NewAdmin(w.Host(a.node.ID), cfg)
 		if err != nil {

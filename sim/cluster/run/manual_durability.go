@@ -1,6 +1,8 @@
 package run
 
 import (
+	"cmp"
+
 	"trial/checks"
 	"trial/sim/cluster/plan"
 )
@@ -24,6 +26,23 @@ func (s *Stage) expectConfig(topic, key, value string) {
 	default:
 		return
 	}
+	s.changeTopic(topic, change)
+}
+
+// expectReplicas is expectConfig for a partition that is about to get a number of replicas. Kafka limits min.insync.replicas to that
+// number.
+func (s *Stage) expectReplicas(topic string, partition, n int32) {
+	if n == 0 || int(n) == len(s.Replicas(topic, partition)) {
+		return
+	}
+	s.changeTopic(topic, func(t *checks.Topic) {
+		if min(max(t.MinISR, 1), n) != t.Needed() {
+			t.Replication, t.MinISRChanges = min(cmp.Or(t.Replication, n), n), true
+		}
+	})
+}
+
+func (s *Stage) changeTopic(topic string, change func(*checks.Topic)) {
 	s.run.panel.ChangeTopic(topic, change)
 	for i := range s.createdTopics {
 		if t := &s.createdTopics[i]; t.Name == topic {
