@@ -69,3 +69,22 @@ func TestAReassignmentChangesTheReplicationFactor(t *testing.T) {
 	})
 	says(t, o, "")
 }
+
+func TestALeaderMayNotKnowOfItsNewReplicasYet(t *testing.T) {
+	cfg := Config{Brokers: 4, Topics: []Topic{{Name: "orders"}}, Set: map[string]string{"min.insync.replicas": "2"}}
+	_, _, o := try(t, cfg, func(c *Cluster) error {
+		shop, leader := c.Producer("shop"), "n1"
+		if c.Controller() == leader {
+			leader = "n2"
+		}
+		shop.SendEvery(100*time.Millisecond, 100, "orders", func(i int) (key, value string) { return "", fmt.Sprint(i) })
+		c.Must(c.Reassign("orders", 0, leader))
+		c.RunFor(3 * time.Second)
+		c.Fault("cut controller > " + leader + " for 1s")
+		c.Must(c.Reassign("orders", 0, leader, "n3", "n4"))
+		c.Await(shop.Settled())
+		c.Calm()
+		return nil
+	})
+	says(t, o, "")
+}

@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"cmp"
 	"math/bits"
 
 	"trial/engine/kafka/view"
@@ -19,6 +20,9 @@ func (c *Checker) onAcked(n int, f *view.ProduceAcked) {
 		args = append([]any{c.id(n), f.LeaderEpoch, p.name, f.Batch.Base}, args...)
 		c.r.w12.Fail(-1, c.now, p.where(f.Batch.Base), "n%d (leader epoch %d) acknowledged the batch in %s at offset %d with acks=all, but "+format, args...)
 	}
+	// Kafka caps min.insync.replicas at the number of replicas. After a reassignment has raised that, a leader may not know it yet,
+	// or acknowledge a retry of an earlier batch.
+	needed := min(p.needed(), cmp.Or(p.fewestReplicas, p.needed()))
 	mine, there := p.batchOrCleaned(r, f.Batch.Base, f.Batch.Last)
 	if f.Batch.Base < r.start {
 		return // a retry of a batch that retention or DeleteRecords has removed
@@ -40,16 +44,16 @@ func (c *Checker) onAcked(n int, f *view.ProduceAcked) {
 		fail("its high watermark is only %d", f.HW)
 	case p.trueHW <= f.Batch.Last:
 		fail("only records below offset %d are committed", p.trueHW)
-	case len(f.MaximalISR) < p.needed():
-		fail("the ISR is %v and %d in-sync replicas are required", f.MaximalISR, p.needed())
+	case len(f.MaximalISR) < needed:
+		fail("the ISR is %v and %d in-sync replicas are required", f.MaximalISR, needed)
 	default:
 		i := p.committedAt(f.Batch.Base)
 		if i == p.committed.Len() {
 			fail("no batch is committed there")
 		} else if p.committed.At(i).Batch != mine {
 			fail("the committed batch there is %s", show(p.committed.At(i).Batch))
-		} else if copies := bits.OnesCount64(p.committed.At(i).copies); copies < p.needed() {
-			fail("only %d replicas have ever had it and %d are required", copies, p.needed())
+		} else if copies := bits.OnesCount64(p.committed.At(i).copies); copies < needed {
+			fail("only %d replicas have ever had it and %d are required", copies, needed)
 		}
 	}
 }
