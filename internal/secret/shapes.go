@@ -16,24 +16,30 @@ type span struct {
 	label    string
 }
 
-// hints has a part of every shape but the URL, in lower case and without separators. Most lines have none, which saves the regular expressions.
-var hints = strings.Fields(`@tcp( @unix( jdbc:oracle pass pw secret token credential authorization masterauth cookie userinfo
-	bearer eyj identifiedby apikey accesskey privatekey signingkey encryptionkey licensekey masterkey`)
+// hints has a part of every secret's name, in lower case and without separators. Most lines have none, which saves the regular
+// expressions.
+var hints = strings.Fields(`pass pw secret token credential authorization masterauth cookie userinfo
+	apikey accesskey privatekey signingkey encryptionkey licensekey masterkey`)
 
-// namelessShapes match credentials without a name. The first group that matches is the credential.
+// namelessShapes match credentials without a name, in lines that have their anchor. The first group that matches is the credential.
 var namelessShapes = []struct {
-	label   string
-	pattern *regexp.Regexp
+	label, anchor string
+	pattern       *regexp.Regexp
 }{
-	// In a URL, unless it is a port before a path; in a DSN of MySQL or Oracle; in an SQL statement.
-	{"password", regexp.MustCompile(`://[^\s:/"]*:(?:([^\s/"]+)|(\d*[^\s\d/"?,;@][^\s"@]*))@|\w:([^\s"]+)@(?:tcp|unix)\(|jdbc:oracle:\w+:\w+/([^\s@]+)@|IDENTIFIED BY '([^']+)'`)},
-	{"token", regexp.MustCompile(`://([\w-]{20,})@|\b[Bb]earer +([\w.~+/=-]*[\d._=][\w.~+/=-]{4,}|[\w.~+/=-]{16,})|\b(eyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]*)`)},
-	{"key", regexp.MustCompile(`PRIVATE KEY-----((?:\s|\\n)*[A-Za-z\d+/][^-]{15,})`)},
+	{"password", "@", regexp.MustCompile(`://[^\s:/"]*:(?:([^\s/"]+)|(\d*[^\s\d/"?,;@][^\s"@]*))@`)}, // but no port before a path
+	{"password", "@tcp(", regexp.MustCompile(`\w:([^\s"]+)@tcp\(`)},
+	{"password", "@unix(", regexp.MustCompile(`\w:([^\s"]+)@unix\(`)},
+	{"password", "@", regexp.MustCompile(`jdbc:oracle:\w+:\w+/([^\s@]+)@`)},
+	{"password", "IDENTIFIED", regexp.MustCompile(`IDENTIFIED BY '([^']+)'`)},
+	{"token", "@", regexp.MustCompile(`://([\w-]{20,})@`)},
+	{"token", "earer ", regexp.MustCompile(`\b[Bb]earer +([\w.~+/=-]*[\d._=][\w.~+/=-]{4,}|[\w.~+/=-]{16,})`)},
+	{"token", "eyJ", regexp.MustCompile(`\b(eyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]*)`)},
+	{"key", "PRIVATE", regexp.MustCompile(`PRIVATE KEY-----((?:\s|\\n)*[A-Za-z\d+/][^-]{15,})`)},
 }
 
 var (
-	// assignment matches what precedes a value: name=, "name":, <name>, --name and name '.
-	assignment = regexp.MustCompile(`([\w.-]+)(?:\\?["']?\]?[ \t]*(?:=>|:=|[=:])[ \t]*|>|["']?,? +)`)
+	// afterName matches what is between a name and its value, as in name=, "name":, <name>, --name and name '.
+	afterName = regexp.MustCompile(`^(?:\\?["']?\]?[ \t]*(?:=>|:=|[=:])[ \t]*|>|["']?,? +)`)
 	// assigned matches a value. It may be in quotes, which JSON may have escaped.
 	assigned = regexp.MustCompile(`^(?:Optional\[|Some\(|\[|b)??(?:\\"(.*?)\\"|"((?:[^"\\\n]|\\.)*)"|'([^'\n]*)')|^((?:(?i:bearer|basic|token) +)?[^\s"']+)`)
 	// follower matches what ends a value without quotes: the next setting, a closing tag, or the end of the line.
@@ -49,20 +55,13 @@ var (
 
 // credentialsIn returns the credentials in a line, in order and without overlaps.
 func credentialsIn(text string) []span {
-	if !hasHint(text) && !(strings.Contains(text, "://") && strings.Contains(text, "@")) {
-		return nil
-	}
-	var all []span
+	all := namedIn(text)
 	for _, shape := range namelessShapes {
+		if !strings.Contains(text, shape.anchor) {
+			continue
+		}
 		for _, m := range shape.pattern.FindAllStringSubmatchIndex(text, -1) {
 			if s := firstGroup(m, 0, shape.label); !placeholder.MatchString(text[s.from:s.to]) {
-				all = append(all, s)
-			}
-		}
-	}
-	for _, m := range assignment.FindAllStringSubmatchIndex(text, -1) {
-		if name := text[m[2]:m[3]]; hasHint(name) && secretOption.MatchString(name) && !switchOption.MatchString(name) {
-			if s, ok := valueAt(text, m[1], name, text[m[3]:m[1]]); ok {
 				all = append(all, s)
 			}
 		}
@@ -77,6 +76,30 @@ func credentialsIn(text string) []span {
 		}
 	}
 	return merged
+}
+
+// namedIn returns the values that follow the names of secrets in a line.
+func namedIn(text string) (all []span) {
+	if !hasHint(text) {
+		return nil
+	}
+	end := 0
+	for name := range strings.FieldsFuncSeq(text, endsName) {
+		end += strings.Index(text[end:], name) + len(name)
+		if !hasHint(name) || !secretOption.MatchString(name) || switchOption.MatchString(name) {
+			continue
+		}
+		if separator := afterName.FindString(text[end:]); separator != "" {
+			if s, ok := valueAt(text, end+len(separator), name, separator); ok {
+				all = append(all, s)
+			}
+		}
+	}
+	return all
+}
+
+func endsName(r rune) bool {
+	return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '.' && r != '_' && r != '-'
 }
 
 func hasHint(text string) bool {
