@@ -7,6 +7,8 @@ import (
 
 	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
+	"trial/internal/wiretap"
+	"trial/internal/xslices"
 )
 
 // Acked returns the records that brokers have acknowledged so far in the given topics, or in all topics if none is
@@ -18,12 +20,8 @@ func (c *Cluster) Acked(topics ...string) Records { return recordsOf(c.acked(top
 func (c *Cluster) acked(topics ...string) promise.Records {
 	defer c.own()()
 	wanted := func(topic string) bool { return len(topics) == 0 || slices.Contains(topics, topic) }
-	var out promise.Records
-	for _, b := range c.saw.Tap.AckedBatches() {
-		if wanted(b.Topic) {
-			out = append(out, ledger.OfBatch(b)...)
-		}
-	}
+	batches := xslices.Filter(c.saw.Tap.AckedBatches(), func(b *wiretap.Batch) bool { return wanted(b.Topic) })
+	out := slices.Concat(xslices.Map(batches, ledger.OfBatch)...)
 	for _, p := range c.untapped() {
 		for _, s := range p.sent {
 			if at, ok := p.ackedAt(s); ok && wanted(s.Topic) {

@@ -277,12 +277,10 @@ func (k *Consumer) Records() []Record {
 
 // deliveredRecords converts records of package cluster.
 func deliveredRecords(rs []run.Record) []Record {
-	var out []Record
-	for _, r := range rs {
+	return xslices.Map(rs, func(r run.Record) Record {
 		got := promise.Record{Topic: r.Topic, Partition: int(r.Partition), Offset: r.Offset, At: time.Duration(r.At)}
-		out = append(out, Record(got.With(r.Key, r.Value).WithHeaders(r.Headers)))
-	}
-	return out
+		return Record(got.With(r.Key, r.Value).WithHeaders(r.Headers))
+	})
 }
 
 // Delivered holds once n records have been delivered to the consumer.

@@ -253,22 +253,29 @@ const step = 250 * time.Millisecond
 // await waits until every record has an effect or nothing changes anymore, and then for repetitions. With a deadline other
 // than 0, it waits for missing effects until then. The error says why the run has ended.
 func (e *Effects) await(of promise.Records, p promise.Kind, within, deadline time.Duration) error {
-	missing, ids, earliest := map[string]bool{}, map[string]string{}, map[string]time.Duration{}
+	missing := make(map[string]time.Duration, len(of)) // the earliest time of an effect, by id
 	for _, r := range of {
-		id := r.ID()
-		missing[id], ids[r.Place()], earliest[id] = true, id, r.EarliestEffect()
+		missing[r.ID()] = r.EarliestEffect()
+	}
+	byPlace := sync.OnceValue(func() map[string][]promise.Record { return xslices.GroupBy(of, promise.Record.Place) })
+	reach := func(id string, at time.Duration) {
+		if earliest, isMissing := missing[id]; isMissing && at >= earliest {
+			delete(missing, id)
+		}
+		e.noteReached(id)
 	}
 	seen, progress, short, open := 0, e.c.Now(), e.shortCounter(of, p), len(missing)
 	for {
 		now, all, left := e.c.Now(), e.all(), open
 		for _, x := range all[seen:] {
 			elements, _ := promise.Elements(x.ID)
-			for _, id := range append(elements, cmp.Or(ids[x.Letter], x.ID)) {
-				if x.At >= earliest[id] {
-					delete(missing, id)
-				}
-				e.noteReached(id)
+			for _, id := range elements {
+				reach(id, x.At)
 			}
+			if x.Letter != "" && len(byPlace()[x.Letter]) > 0 {
+				x.ID = byPlace()[x.Letter][0].ID()
+			}
+			reach(x.ID, x.At)
 		}
 		seen, open = len(all), len(missing)
 		if open == 0 {

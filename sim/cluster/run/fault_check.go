@@ -96,7 +96,7 @@ func (s *Stage) mostVolumes() (most int) {
 func (s *Stage) checkPartition(t faults.Target) error {
 	known := s.run.Plan.PartitionNames()
 	for _, p := range s.run.Committed.Partitions {
-		known = xslices.AppendNew(known, plan.PartitionName(p.Topic, p.Partition))
+		known = append(known, plan.PartitionName(p.Topic, p.Partition))
 	}
 	topic, number := plan.SplitPartition(t.Of)
 	switch {
@@ -105,7 +105,7 @@ func (s *Stage) checkPartition(t faults.Target) error {
 	case slices.Contains(known, t.Of) || strings.HasPrefix(topic, "__"): // internal topics appear with their first use
 		return nil
 	}
-	return fmt.Errorf("%w %s; there are %s", ErrNoPartition, t.Of, strings.Join(known, ", "))
+	return fmt.Errorf("%w %s; there are %s", ErrNoPartition, t.Of, strings.Join(xslices.Distinct(known), ", "))
 }
 
 // placeOf returns how a target runs. It returns false for several clients, and for programs, whose faults tell in the run why they are skipped.

@@ -337,9 +337,9 @@ func (l *groupProgram) onRecord(r *client.Record) {
 	e.Session, e.Committed = p.session, l.g.cfg.Consumer.ReadCommitted
 	l.add(e)
 	in := recordOf(l.g.node.Cluster, r, l.h.Now())
-	l.g.records = append(l.g.records, in)
+	l.g.records = xslices.AppendLong(l.g.records, in)
 	if l.poll != nil {
-		l.poll.Records = append(l.poll.Records, in)
+		l.poll.Records = xslices.AppendLong(l.poll.Records, in)
 	}
 	p.next, p.epoch, p.read, p.beyond = r.Offset+1, r.LeaderEpoch, true, false
 	if l.g.alone {
