@@ -261,7 +261,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"examples/programs/...", "examples/mistakes/..."}, May: []string{"examples/mistakes/internal/kit"}, Third: []string{"github.com/twmb/franz-go/pkg/kgo"}, Why: "a service on trial knows nothing of Trial"},
 	{Of: []string{"sim/bubble"}, May: []string{"internal/secret", "internal/traceback", "internal/service/goprogram", "internal/service/exits", "internal/program/clientlink", "internal/tlsend", "internal/program", "internal/reuse", "internal/phrase", "internal/escape", "internal/wiretap", "sim/cluster/plan", "sim/cluster/run", "sim/cluster/world", "sim/cluster", "engine", "clock", "internal/process"}, Why: "a user's client in the simulator: a driver at the real edge, with goroutines, locks and the bubble's clock; the client itself is the user's"},
 	{Of: []string{"sim/bubble/acked"}, Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "a hook of one client, which knows nothing of where it runs"},
-	{Of: []string{"sim/bubble/kfake"}, May: []string{"internal/traceback", "sim/bubble", "sim/cluster/plan", "host/serve", "clock", "internal/wire"}, Third: []string{"github.com/twmb/franz-go/pkg"},
+	{Of: []string{"sim/bubble/kfake"}, May: []string{"internal/traceback", "sim/bubble", "sim/cluster/plan", "sim/cluster/run", "host/serve", "clock", "internal/wire"}, Third: []string{"github.com/twmb/franz-go/pkg"},
 		Why: "the API of another package for both kinds of brokers, which know nothing of it"},
 	{Of: []string{"sim/simtest/internal/property"}, May: []string{"internal/service", "faults"}, Why: "both gen and simtest import it"},
 	{Of: []string{"sim/simtest/internal/calls", "sim/simtest/internal/self"}, May: []string{"internal/traceback"}, Why: "they know the runtime and no test"},
