@@ -26,14 +26,15 @@ func Run(ctx context.Context, cfg Config) error {
 		return err
 	}
 	defer cl.Close()
+	work := context.WithoutCancel(ctx) // a graceful shutdown finishes and commits the batch
 	for ctx.Err() == nil {
 		orders := cl.PollRecords(ctx, 20).Records()
 		for _, order := range orders {
-			if err := cfg.Charge(ctx, string(order.Value)); err != nil {
+			if err := cfg.Charge(work, string(order.Value)); err != nil {
 				return err
 			}
 		}
-		if err := cl.CommitRecords(ctx, orders...); err != nil {
+		if err := cl.CommitRecords(work, orders...); err != nil {
 			log.Print(err) // as in a rebalance; a later commit covers these records, or they come again
 		}
 	}
