@@ -11,7 +11,7 @@ import (
 	"trial/sim/simtest/gen"
 )
 
-var cfg = simtest.Config{Topics: []simtest.Topic{{Name: "orders", Partitions: 4}, {Name: "bills"}}, Faults: simtest.Everywhere, RandomSeeds: true}
+var cfg = simtest.Config{Topics: []simtest.Topic{{Name: "orders", Partitions: 4}, {Name: "bills"}}, Faults: simtest.Everywhere, RandomSeeds: true, Parallel: true}
 
 func billing(c *simtest.Cluster) {
 	c.Service("billing", 2, func(p *simtest.Process) error {
