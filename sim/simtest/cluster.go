@@ -69,6 +69,7 @@ type Cluster struct {
 	// Only for Run.
 	scope        atomic.Pointer[scope] // of the test function
 	clock        *runClock             // nil if package time stays real
+	over         atomic.Bool           // see failIfOver
 	realClock    atomic.Pointer[verdict.Shortfall]
 	threads      []*thread
 	thread       *thread // that has its turn; nil if the test function or the simulation has

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"trial/sim/simtest/internal/self"
+	"trial/internal/traceback"
 )
 
 // coroutine is a goroutine that takes turns with the simulation. iter.Pull switches between them without Go's scheduler, whereas
@@ -21,7 +21,7 @@ func newCoroutine(main func(), patience time.Duration) *coroutine {
 	co := &coroutine{}
 	unlocked(func() {
 		co.next, _ = iter.Pull(func(yield func(struct{}) bool) {
-			self.NewFamily() // its timers are not the test's
+			traceback.NewFamily() // its timers are not the test's
 			co.yield = yield
 			ended := make(chan struct{})
 			go func() { // a goroutine of its own, because iter.Pull would pass runtime.Goexit on to the simulation
@@ -42,7 +42,7 @@ func newCoroutine(main func(), patience time.Duration) *coroutine {
 
 // unlocked calls f on a goroutine that is not locked to an OS thread. A switch from a locked one would crash the process.
 func unlocked(f func()) {
-	if !self.Locked() {
+	if !traceback.Locked() {
 		f()
 		return
 	}

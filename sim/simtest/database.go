@@ -315,6 +315,13 @@ func (c *Cluster) atCall(when faults.Moment) (machine string) {
 // sleep lets virtual time pass, and returns the error of ctx if that ends.
 func (c *Cluster) sleep(ctx context.Context, d time.Duration) error {
 	if c.live == nil {
+		if deadline, ok := ctx.Deadline(); ok && c.clock != nil {
+			first := min(d, max(time.Until(deadline), 0))
+			if c.RunFor(first); first == d || ctx.Err() != nil {
+				return ctx.Err()
+			}
+			d -= first // that deadline was set in real time
+		}
 		c.RunFor(d)
 		return ctx.Err()
 	}

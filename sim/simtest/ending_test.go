@@ -26,7 +26,7 @@ func TestTheFirstFailureEndsATest(t *testing.T) {
 		})
 		return
 	}
-	if out := failedOutput(t); strings.Count(out, "the bug") != 1 {
+	if out := failedOutput(t); strings.Count(out, "the bug") != 2 { // before shrinking, and in the report
 		t.Error(out)
 	}
 }

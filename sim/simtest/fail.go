@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"trial/clock"
+	"trial/internal/escape"
 )
 
 // failure is one failed check. Shrinking looks for a failure with the same key.
@@ -94,7 +95,15 @@ func (c *Cluster) fail(where, format string, args ...any) {
 }
 
 func (c *Cluster) failed(f failure) {
+	c.failIfOver(f.text)
 	c.note(note{Kind: noteFail, At: f.at, Key: f.key, Text: f.text})
+}
+
+// failIfOver fails the test itself if the run already has its outcome, which nothing can change any more.
+func (c *Cluster) failIfOver(text string) {
+	if c.over.Load() && c.runner.test != nil && !c.runner.test.Failed() {
+		c.runner.test.Errorf("%s\n  its run had already ended, as in t.Cleanup. Check inside the test function, or in a deferred call", escape.Text(text))
+	}
 }
 
 func (c *Cluster) fatal(where, format string, args ...any) {
@@ -116,6 +125,7 @@ func (c *Cluster) misusedAt(where, text string) {
 
 // stop ends the goroutine of the function. Its deferred calls run.
 func (c *Cluster) stop() {
+	c.failIfOver(c.where() + ": this call needs a running cluster")
 	c.exit.stopped.Store(true)
 	if c.live != nil {
 		c.live.stop()

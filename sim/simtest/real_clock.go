@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"path"
 	"reflect"
@@ -14,10 +15,10 @@ import (
 	"time"
 	"unsafe"
 
+	"trial/internal/process"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim"
-	"trial/sim/simtest/internal/calls"
 	"trial/sim/simtest/internal/memory"
 )
 
@@ -29,16 +30,18 @@ var (
 	realNow        atomic.Pointer[func() (sec int64, nsec int32, mono int64)]
 	realNano       atomic.Pointer[func() int64]
 	realNewTimer   atomic.Pointer[func(when, period int64, f func(any, uintptr, int64), arg any, channel unsafe.Pointer) *time.Timer]
+	realPropagate  atomic.Pointer[func(ctx unsafe.Pointer, parent context.Context, child any)]
 	realResetTimer atomic.Pointer[func(t *time.Timer, when, period int64) bool]
 )
 
 // redirectClock reports whether the platform allows that.
 var redirectClock = sync.OnceValue(func() bool {
 	timers, resets := []any{time.NewTimer, time.NewTicker, time.AfterFunc}, []any{(*time.Timer).Reset, (*time.Ticker).Reset}
-	return calls.Redirect("time.runtimeNow", clockNow, &realNow, time.Now) &&
-		calls.Redirect("time.runtimeNano", clockNano, &realNano, slices.Concat([]any{time.Since, time.Until}, timers, resets)...) &&
-		calls.Redirect("time.newTimer", clockNewTimer, &realNewTimer, timers...) &&
-		calls.Redirect("time.resetTimer", clockResetTimer, &realResetTimer, resets...)
+	return process.Redirect("time.runtimeNow", clockNow, &realNow, time.Now) &&
+		process.Redirect("time.runtimeNano", clockNano, &realNano, slices.Concat([]any{time.Since, time.Until}, timers, resets)...) &&
+		process.Redirect("time.newTimer", clockNewTimer, &realNewTimer, timers...) &&
+		process.Redirect("time.resetTimer", clockResetTimer, &realResetTimer, resets...) &&
+		process.Redirect("context.(*cancelCtx).propagateCancel", clockAfterFunc, &realPropagate, context.AfterFunc)
 })
 
 func nanotime() int64 { return (*realNano.Load())() }
@@ -110,6 +113,14 @@ func clockResetTimer(t *time.Timer, when, period int64) bool {
 	return (*realResetTimer.Load())(t, k.realWhen(when), period)
 }
 
+// clockAfterFunc is part of context.AfterFunc. A deadline starts its callback on a goroutine that races with the simulation.
+func clockAfterFunc(ctx unsafe.Pointer, parent context.Context, child any) {
+	if _, hasDeadline := parent.Deadline(); hasDeadline {
+		clockOfCaller().follow(timer{}, false)
+	}
+	(*realPropagate.Load())(ctx, parent, child)
+}
+
 func nameOf(function any) string {
 	return runtime.FuncForPC(reflect.ValueOf(function).Pointer()).Name()
 }
@@ -166,6 +177,14 @@ func realClockGap(at, callee, how string) verdict.Shortfall {
 		"and waits take no time for that code. Use Cluster.Now and Process.Sleep, or simtest.Live", at, callee, how)}
 }
 
+// clockNotes returns the lines of a failure's report about such a call.
+func (o *outcome) clockNotes() (text string) {
+	for _, gap := range xslices.Filter(o.Gaps, func(s verdict.Shortfall) bool { return s.Subject == realClock }) {
+		text += "note:   this may be the cause: " + gap.Text + "\n"
+	}
+	return text
+}
+
 // noteRealClock notes the first such call of a run, unless the standard library has made it, as for a log line.
 func (c *Cluster) noteRealClock(how string) {
 	if c.realClock.Load() != nil {
@@ -197,7 +216,7 @@ func (r *runner) findRealClock(main any) *verdict.Shortfall {
 		return frame{f.Name(), file, fmt.Sprint(line)}
 	}
 	var found *verdict.Shortfall
-	for c := range calls.From(main, func(f *runtime.Func) bool { return r.owns(frameAt(f.Entry())) && !r.isTest(frameAt(f.Entry())) }) {
+	for c := range process.CallsFrom(main, func(f *runtime.Func) bool { return r.owns(frameAt(f.Entry())) && !r.isTest(frameAt(f.Entry())) }) {
 		if slices.Contains(clockReaders, c.Callee.Name()) {
 			found = cmp.Or(found, new(realClockGap(frameAt(c.At).at(), path.Base(c.Callee.Name()), "on "+runtime.GOOS+"/"+runtime.GOARCH)))
 		}

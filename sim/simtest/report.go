@@ -17,7 +17,6 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/report/overview"
 	"trial/internal/service/promise"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
@@ -115,9 +114,7 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	if len(o.outside) > 0 {
 		b.WriteString("note:   " + o.realServers() + "\n")
 	}
-	for _, gap := range xslices.Filter(o.Gaps, func(s verdict.Shortfall) bool { return s.Subject == realClock }) {
-		b.WriteString("note:   this may be the cause: " + gap.Text + "\n")
-	}
+	b.WriteString(o.clockNotes())
 	b.WriteString(o.access())
 	b.WriteString(o.faultsExcept(len(was.struck()), how.runs, o.faultsInEvents()))
 	b.WriteString(o.reduced(a.sizes))

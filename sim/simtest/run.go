@@ -311,6 +311,7 @@ func (r *runner) simulate(a attempt, trace io.Writer, files artifacts, want stri
 			o = c.finish(want)
 			rec.write(c, a.plan, &o)
 			c.endThreads()
+			c.over.Store(true)
 			close(done)
 		}()
 		if plays {

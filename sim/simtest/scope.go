@@ -10,12 +10,11 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"trial/internal/process"
 	"trial/internal/traceback"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/simtest/internal/calls"
 	"trial/sim/simtest/internal/memory"
-	"trial/sim/simtest/internal/self"
 )
 
 // scope is the test function or a service's process in Run, with all goroutines that it starts. Through it, a call of time.Now,
@@ -23,16 +22,16 @@ import (
 type scope struct {
 	c       *Cluster
 	machine string  // "" for the test function
-	main    uintptr // self.ID of the only goroutine that may use the cluster
+	main    uintptr // traceback.Self of the only goroutine that may use the cluster
 	number  int     // of that goroutine in a stack dump
 }
 
-var scopes sync.Map // from self.Family to *scope
+var scopes sync.Map // from traceback.Family to *scope
 
 // enterScope makes the calling goroutine the main one of a new scope. It stores the scope in current, for a watchdog.
 func (c *Cluster) enterScope(machine string, current *atomic.Pointer[scope]) (leave func()) {
-	s := &scope{c, machine, self.ID(), traceback.Current().ID}
-	family := self.NewFamily("test", c.runner.name, "seed", plan.SeedString(c.seed), "in", s.name())
+	s := &scope{c, machine, traceback.Self(), traceback.Current().ID}
+	family := traceback.NewFamily("test", c.runner.name, "seed", plan.SeedString(c.seed), "in", s.name())
 	catchExits()
 	current.Store(s)
 	scopes.Store(family, s)
@@ -41,7 +40,7 @@ func (c *Cluster) enterScope(machine string, current *atomic.Pointer[scope]) (le
 
 // currentScope returns nil outside the runs of Run.
 func currentScope() *scope {
-	if family := self.CurrentFamily(); family != nil {
+	if family := traceback.CurrentFamily(); family != nil {
 		if s, ok := scopes.Load(family); ok {
 			return s.(*scope)
 		}
@@ -49,7 +48,7 @@ func currentScope() *scope {
 	return nil
 }
 
-func (s *scope) isMain() bool { return s != nil && s.main == self.ID() }
+func (s *scope) isMain() bool { return s != nil && s.main == traceback.Self() }
 
 func (s *scope) name() string {
 	if s.machine == "" {
@@ -73,7 +72,7 @@ func (c *Cluster) checkGoroutine() {
 var realBeforeExit atomic.Pointer[func(code int)]
 
 // catchExits lets os.Exit, and so the Fatal of any logger, fail its run instead of ending all tests of the package.
-var catchExits = sync.OnceFunc(func() { calls.Redirect("os.runtime_beforeExit", beforeExit, &realBeforeExit, os.Exit) })
+var catchExits = sync.OnceFunc(func() { process.Redirect("os.runtime_beforeExit", beforeExit, &realBeforeExit, os.Exit) })
 
 func beforeExit(code int) {
 	if s := currentScope(); s != nil {

@@ -66,6 +66,22 @@ func TestPackageTimeFollowsVirtualTime(t *testing.T) {
 	}
 }
 
+func TestADeadlineInterruptsASlowCall(t *testing.T) {
+	needRedirects(t)
+	var took time.Duration
+	var err error
+	inService(t, func(c *Cluster, _ *Process) {
+		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+		defer cancel()
+		begun := c.Now()
+		err = c.Effects("calls").Taking(3*time.Second)(ctx, "id")
+		took = c.Now() - begun
+	})
+	if took.Round(time.Millisecond) != time.Second || err != context.DeadlineExceeded {
+		t.Errorf("%v after %v", err, took)
+	}
+}
+
 func TestTheRealClockIsACoverageGap(t *testing.T) {
 	needRedirects(t)
 	aside := func(f func()) {
@@ -76,7 +92,12 @@ func TestTheRealClockIsACoverageGap(t *testing.T) {
 	for want, main := range map[string]func(){
 		`^scope_test.go:\d+ calls time.AfterFunc `: func() { time.AfterFunc(time.Hour, func() {}).Stop() },
 		`^scope_test.go:\d+ calls time.Since `:     func() { aside(func() { _ = time.Since(testsBegan) }) },
-		`^$`:                                       func() { aside(func() { log.New(new(strings.Builder), "", log.Ltime).Print() }) },
+		`^scope_test.go:\d+ calls context.AfterFunc `: func() {
+			ctx, cancel := context.WithTimeout(context.Background(), time.Hour)
+			defer cancel()
+			context.AfterFunc(ctx, func() {})()
+		},
+		`^$`: func() { aside(func() { log.New(new(strings.Builder), "", log.Ltime).Print() }) },
 	} {
 		_, o := inService(t, func(*Cluster, *Process) { main() })
 		got := ""
@@ -179,6 +200,10 @@ func TestReportsToT(t *testing.T) {
 			t.Log("a plain line")
 		case mode == "Error":
 			t.Error("first\nsecond")
+		case mode == "Cleanup":
+			t.Cleanup(func() { c.Errorf("too late") })
+		case mode == "Wait":
+			t.Cleanup(func() { c.RunFor(time.Second) })
 		case mode == "Fail":
 			t.Fail()
 		case mode == "Skip":
@@ -200,6 +225,8 @@ func TestTheTestingTReportsItsSeed(t *testing.T) {
 		{"Test", "Error", `scope_test.go:\d+: a plain line\n.*scope_test.go:\d+: first [^\n]*\n\s+second\n.*replay: SIM_SEED=.*` + twoPass + `--- FAIL`},
 		{"Test", "Fail", `replay: SIM_SEED=.*` + twoPass + `--- FAIL`},
 		{"Test", "Skip", `not today.*--- PASS: TestReportsToT \S+` + twoPass + `--- SKIP[^\n]*\s+--- PASS`},
+		{"Test", "Cleanup", `too late.*--- FAIL: TestReportsToT `},
+		{"Test", "Wait", `needs a running cluster.*--- FAIL: TestReportsToT `},
 		{"Test", "SkipAll", `--- SKIP: TestReportsToT `},
 		{"Fuzz", "Error", `scope_test.go:\d+: first .*replay: `},
 	} {

@@ -98,7 +98,7 @@ func (x *executor) tellRun(judged *search.Outcome) {
 	case judged.Result == search.Pass:
 		x.tellPass(judged)
 	case run.differs != "":
-		t.Error(escape.Text(run.differs + "\nreplay: " + x.replayLine(in)))
+		t.Error(escape.Text(run.differs + "\n" + run.clockNotes() + "replay: " + x.replayLine(in)))
 		if o.key() != "" && x.live {
 			unshrunk := shrinking{runs: -1}
 			x.report(t, in, x.rerunForReport(t, in, o, unshrunk), o, unshrunk)

@@ -2,9 +2,9 @@ package simtest
 
 import (
 	"fmt"
-	"go/ast"
-	"go/parser"
+	"go/scanner"
 	"go/token"
+	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -81,18 +81,37 @@ func (r *runner) testVariables() (names []string) {
 	for _, dir := range xslices.Union(r.dirs) {
 		files, _ := filepath.Glob(filepath.Join(dir, "*_test.go"))
 		for _, name := range files {
-			file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
-			if err != nil {
-				continue
-			}
-			ast.Inspect(file, func(n ast.Node) bool {
-				if v, ok := n.(*ast.ValueSpec); ok {
-					names = append(names, xslices.Map(v.Names, (*ast.Ident).String)...)
-				}
-				_, isBody := n.(*ast.BlockStmt)
-				return !isBody
-			})
+			source, _ := os.ReadFile(name)
+			names = append(names, packageVariables(source)...)
 		}
+	}
+	return names
+}
+
+// packageVariables returns the names that the var declarations of a file declare. go/parser would lengthen every user's first build.
+func packageVariables(source []byte) (names []string) {
+	var s scanner.Scanner
+	s.Init(token.NewFileSet().AddFile("", -1, len(source)), source, nil, 0)
+	depth, inVar, specDepth, wantsName := 0, false, 0, false
+	for last := token.ILLEGAL; last != token.EOF; {
+		_, next, text := s.Scan()
+		switch next {
+		case token.LPAREN, token.LBRACE, token.LBRACK:
+			depth++
+		case token.RPAREN, token.RBRACE, token.RBRACK:
+			depth--
+		}
+		switch {
+		case depth == 0 && (next == token.VAR || next == token.SEMICOLON):
+			inVar, specDepth, wantsName = next == token.VAR, 0, next == token.VAR
+		case inVar && last == token.VAR && wantsName && next == token.LPAREN:
+			specDepth = 1
+		case wantsName && next == token.IDENT && last != token.IDENT:
+			names = append(names, text)
+		default:
+			wantsName = wantsName && next == token.COMMA || inVar && next == token.SEMICOLON && depth == specDepth
+		}
+		last = next
 	}
 	return names
 }

@@ -264,7 +264,6 @@ var ImportRules = []ImportRule{
 	{Of: []string{"sim/bubble/kfake"}, May: []string{"internal/traceback", "sim/bubble", "sim/cluster/plan", "sim/cluster/run", "host/serve", "clock", "internal/wire"}, Third: []string{"github.com/twmb/franz-go/pkg"},
 		Why: "the API of another package for both kinds of brokers, which know nothing of it"},
 	{Of: []string{"sim/simtest/internal/property"}, May: []string{"internal/service", "faults"}, Why: "both gen and simtest import it"},
-	{Of: []string{"sim/simtest/internal/calls", "sim/simtest/internal/self"}, May: []string{"internal/traceback"}, Why: "they know the runtime and no test"},
 	{Of: []string{"sim/simtest/internal/memory"}, May: []string{"internal/process"}, Why: "it knows the runtime and nothing of Kafka"},
 	{Of: []string{"sim/simtest/gen"}, May: []string{"sim/internal/gotest", "internal/process", "sim/simtest/...", "internal/service", "sim/cluster/run", "sim/cluster", "sim/cluster/plan", "faults", "client", "client/workload", "clock"}, Third: []string{"pgregory.net/rapid"},
 		Why: "it draws; package simtest runs, and does not know rapid"},

@@ -1,8 +1,4 @@
-// Package self tells which goroutine is calling, in a few nanoseconds. Go's own answer, runtime.Stack, takes too long for each
-// call that a simulated service makes.
-//
-// Not here: parsing stacks (internal/traceback).
-package self
+package traceback
 
 import (
 	"context"
@@ -11,19 +7,19 @@ import (
 	"strings"
 	"sync"
 	"unsafe"
-
-	"trial/internal/traceback"
 )
+
+// This file tells which goroutine is calling, in a few nanoseconds. Current takes too long for each call of a simulated service.
 
 // words is the start of the runtime's struct g.
 type words [64]uintptr
 
-// ID distinguishes the calling goroutine from all others that have not ended.
-func ID() uintptr {
+// Self distinguishes the calling goroutine from all others that have not ended.
+func Self() uintptr {
 	if g := current(); g != nil {
 		return uintptr(unsafe.Pointer(g))
 	}
-	return uintptr(traceback.Current().ID)
+	return uintptr(Current().ID)
 }
 
 // Locked reports whether the calling goroutine is locked to its OS thread.
@@ -31,7 +27,7 @@ func Locked() bool {
 	if i := lockedField(); i > 0 {
 		return current()[i] != 0
 	}
-	return strings.Contains(traceback.Current().State, "locked to thread")
+	return strings.Contains(Current().State, "locked to thread")
 }
 
 // lockedField finds g.lockedm, which equals g.m while the goroutine is locked. It is 0 if the layout is unknown.

@@ -1,8 +1,4 @@
-// Package calls finds the direct calls in the machine code of the running program, and redirects them. Go has no other way to
-// replace the clock or os.Exit without a second build.
-//
-// Not here: what the replacements do (sim/simtest).
-package calls
+package process
 
 import (
 	"encoding/binary"
@@ -15,14 +11,17 @@ import (
 	"unsafe"
 )
 
+// This file finds and redirects the direct calls in the running program's machine code. With Go's own runtime, there is no other way
+// to replace the clock or os.Exit.
+
 // Call is a call instruction.
 type Call struct {
 	At     uintptr
 	Callee *runtime.Func
 }
 
-// From returns the calls of a function, and those of the callees that follow accepts. It knows amd64 and arm64.
-func From(function any, follow func(*runtime.Func) bool) iter.Seq[Call] {
+// CallsFrom returns the calls of a function, and those of the callees that follow accepts. It knows amd64 and arm64.
+func CallsFrom(function any, follow func(*runtime.Func) bool) iter.Seq[Call] {
 	return func(yield func(Call) bool) {
 		start := reflect.ValueOf(function).UnsafePointer()
 		todo, seen := []uintptr{uintptr(start)}, map[uintptr]bool{}
@@ -74,7 +73,7 @@ func Redirect[F any](callee string, hook F, original *atomic.Pointer[F], callers
 	var sites []uintptr
 	for _, caller := range callers {
 		before := len(sites)
-		for c := range From(caller, func(f *runtime.Func) bool { return strings.HasPrefix(f.Name(), pkg+".") }) {
+		for c := range CallsFrom(caller, func(f *runtime.Func) bool { return strings.HasPrefix(f.Name(), pkg+".") }) {
 			if c.Callee.Name() == callee {
 				code := new(c.Callee.Entry()) // a func value points to the address of its code
 				original.Store((*F)(unsafe.Pointer(&code)))
