@@ -87,7 +87,7 @@ func TestAnAllowedLossShowsItsSeedAndTheModeThatFailsIt(t *testing.T) {
 	r.add(&run.Result{Plan: plan.Plan{Seed: 0x2a, Mode: plan.Budget}, Verdict: run.Pass, Losses: []run.LossLine{{Case: checks.CaseAcksOne, Lost: 3}, {Case: checks.CaseUncleanElection, Lost: 2}},
 		Allowed: []checks.Allowed{{Case: checks.CaseMissingMarker, What: "delivered although aborted", Count: 8}}})
 	r.end(0)
-	trytest.Expect(t, 0, trytest.Unbroken(out.String()), 0, "3 records lost by acks=1", "replay 0x2a", "reproduced by Trial: 8 records", "--mode lossless")
+	trytest.Expect(t, 0, trytest.Unbroken(out.String()), 0, "2 records lost by an unclean", "replay 0x2a", "3 records lost by acks=1", "reproduced by Trial: 8 records", "--mode lossless")
 }
 
 func TestLostRecordsWithoutAcksAreNotCalledAcknowledged(t *testing.T) {

@@ -129,7 +129,7 @@ func TestLiveTellsWhatItRepairs(t *testing.T) {
 		{habit: "correct", faults: dead},
 		{habit: "correct", faults: "12s kill app-1 after fetch for 90m", notes: []string{`^longest-stall: .* \d\ds`}},
 		{habit: "needs n1", faults: dead, kind: string(promise.Stopped), subject: stalledInOutage, output: `invoices.AtLeastOnce: [^\n]*\n[^\n]* n1 `},
-		{habit: "recovers late", faults: dead, kind: standstill, subject: "while one broker is away", output: `warning: [^\n]* 5m`},
+		{habit: "recovers late", faults: dead, kind: standstill, subject: "while one broker is away", output: `warning: [^\n]* (5m5\d|6m\d)s`},
 		{habit: "one address", faults: "11s stop app-1, app-2 for 15s; situation " + dead, kind: standstill, subject: "the bootstrap address of app"},
 		{habit: "correct", faults: "12s refuse one-produce from app-1 with TOPIC_AUTHORIZATION_FAILED for 9s",
 			notes: []string{`^` + exits.ExitsNote + `: app .*\b1 time.*TOPIC_AUTHORIZATION_FAILED`}},

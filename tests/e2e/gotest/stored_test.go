@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -41,7 +42,7 @@ func usersTest() (simtest.Config, func(*simtest.Cluster)) {
 			c.Calm()
 		}
 		if drafts, _ := filepath.Glob("testdata/*/*/*unshrunk*"); has("interrupt") && len(drafts) > 0 {
-			os.Exit(130)
+			syscall.Exit(130) // os.Exit would only fail the seed
 		}
 		if has("typo") {
 			c.Fault("kil n1 for 1s")
