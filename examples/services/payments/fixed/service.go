@@ -21,11 +21,12 @@ func Run(ctx context.Context, cfg Config) error {
 		kgo.ConsumerGroup("payments"),
 		kgo.ConsumeTopics("orders"),
 		kgo.DisableAutoCommit(),
+		kgo.BlockRebalanceOnPoll(), // otherwise a late commit can move the offset of a reassigned partition back
 	)
 	if err != nil {
 		return err
 	}
-	defer cl.Close()
+	defer cl.CloseAllowingRebalance()
 	work := context.WithoutCancel(ctx) // a graceful shutdown finishes and commits the batch
 	for ctx.Err() == nil {
 		orders := cl.PollRecords(ctx, 20).Records()
@@ -37,6 +38,7 @@ func Run(ctx context.Context, cfg Config) error {
 		if err := cl.CommitRecords(work, orders...); err != nil {
 			log.Print(err) // as in a rebalance; a later commit covers these records, or they come again
 		}
+		cl.AllowRebalance()
 	}
 	return nil
 }
