@@ -80,9 +80,9 @@ func (x *executor) tryWithoutFaults() {
 		written, _ := x.cfg.planWith(x.firstSeed, func(p *plan.Plan) { p.Faults = nil })
 		calm.plan.Faults = written.Faults
 	}
-	underFaults, weak := x.passes, x.weak
+	underFaults, complete, weak := x.passes, x.complete, x.weak
 	s.Try(calm.planned())
-	x.passes, x.weak = underFaults, weak // it must not make up for seeds that were skipped or too few
+	x.passes, x.complete, x.weak = underFaults, complete, weak // it must not make up for seeds that were skipped or too few
 }
 
 // planReplayOrKept plans the run of a replay line, or else the kept failures.

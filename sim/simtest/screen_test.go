@@ -114,3 +114,15 @@ func TestEffectsNeedNoEvents(t *testing.T) {
 		}
 	}))
 }
+
+func TestTheRunWithoutFaultsIsNotCountedAmongThePasses(t *testing.T) {
+	r := newRunner(t.Name(), Config{Topics: orders, Faults: Everywhere, Seeds: 2}, func(c *Cluster) {
+		send(c)
+		c.RunFor(time.Minute)
+	})
+	r.screening.repeated.Store(100) // no run is screened
+	x := r.newExecutor(t)
+	if x.test(); x.passes == 0 || x.complete != x.passes {
+		t.Errorf("%d passes, %d with all rules", x.passes, x.complete)
+	}
+}

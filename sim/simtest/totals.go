@@ -147,7 +147,7 @@ func (x *executor) passText() string {
 		}
 	}
 	if x.complete < x.passes {
-		text += fmt.Sprintf("\nchecked: the clients' history in every run, and all rules about the brokers' internals in %d", x.complete)
+		text += "\nchecked: the clients' history in every run, and all rules about the brokers' internals in " + count(x.complete, "run")
 	}
 	text += x.durabilityText() + x.acceptedText()
 	for _, n := range xslices.Filter(x.notes(), func(n verdict.Note) bool { return !n.Verbose }) {
