@@ -131,7 +131,7 @@ func (p *Panel) OnFault(e *checks.FaultEvent, d checks.Disk) {
 	}
 }
 
-// OnUnparked says that the clocks by which brokers judge their peers have stood still for some time, until now.
+// OnUnparked extends the checkers' deadlines by d, for which the idle cluster's session, quorum and replica lag timeouts were paused.
 func (p *Panel) OnUnparked(now clock.Instant, d clock.Duration) {
 	p.invariants.OnUnparked(now, d)
 	p.leaders.OnUnparked(now, d)

@@ -15,7 +15,7 @@ type peerHost struct {
 	parker engine.Parker
 }
 
-// withPeerClock returns h itself if the host never parks.
+// withPeerClock wraps h in a peerHost. A host that never pauses timeouts, such as a real one, needs no wrapper.
 func (b *Broker) withPeerClock(h engine.Host) engine.Host {
 	if b.parker == nil {
 		return h

@@ -21,7 +21,7 @@ type span struct {
 var hints = strings.Fields(`pass pw secret token credential authorization masterauth cookie userinfo
 	apikey accesskey privatekey signingkey encryptionkey licensekey masterkey`)
 
-// namelessShapes match credentials without a name, in lines that have their anchor. The first group that matches is the credential.
+// namelessShapes find credentials by their format, as in a URL. Only lines that contain anchor are searched; the first submatch is the credential.
 var namelessShapes = []struct {
 	label, anchor string
 	pattern       *regexp.Regexp

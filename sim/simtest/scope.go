@@ -28,7 +28,7 @@ type scope struct {
 
 var scopes sync.Map // from traceback.Family to *scope
 
-// enterScope makes the calling goroutine the main one of a new scope. It stores the scope in current, for a watchdog.
+// enterScope labels the calling goroutine, and those that it starts, as code of a machine in this run. The deadlock watchdog reads current.
 func (c *Cluster) enterScope(machine string, current *atomic.Pointer[scope]) (leave func()) {
 	s := &scope{c, machine, traceback.Self(), traceback.Current().ID}
 	family := traceback.NewFamily("test", c.runner.name, "seed", plan.SeedString(c.seed), "in", s.name())

@@ -38,7 +38,7 @@ func (r *runner) needsAllRules(o *outcome) bool {
 
 // isSampled reports whether the seed with an index has all rules, and is repeated to check determinism. These checks find nearly all
 // that they can at their first tries.
-func isSampled(i int) bool { return i == 0 || i == 10 || i%50 == 0 }
+func isSampled(i int) bool { return i == 10 || i%50 == 0 }
 
 // manyEvents makes a run so costly that its pass is not repeated to check determinism.
 const manyEvents = 100_000

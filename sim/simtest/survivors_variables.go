@@ -59,12 +59,12 @@ func (r *runner) checkVariables(t testing.TB, a attempt, o *outcome) {
 		return
 	}
 	names, failed := all.restored, &all
-	for _, v := range all.restored[:min(len(all.restored), mostVariables)] {
-		if len(all.restored) == 1 {
-			break
-		} else if one := control(v); needs(&one, v) {
-			names, failed = []string{v}, &one
-			break
+	if len(all.restored) > 1 {
+		for _, v := range all.restored[:min(len(all.restored), mostVariables)] {
+			if one := control(v); needs(&one, v) {
+				names, failed = []string{v}, &one
+				break
+			}
 		}
 	}
 	if needs(failed, names...) {

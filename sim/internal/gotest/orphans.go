@@ -22,8 +22,8 @@ var claimed sync.Map
 
 var checkSources sync.Once
 
-// claim notes that a test runs the cases of a store. The source files show which top-level tests exist, but only the end of such a
-// test shows which subtests it has.
+// claim records that t runs the regression cases in s, so that the folders of renamed tests can be reported. Top-level tests are
+// looked up in the source files. Subtests are known only when their top-level test has ended.
 func claim(t testing.TB, s Store) {
 	claimed.Store(s, true)
 	checkSources.Do(func() {
