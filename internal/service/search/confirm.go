@@ -22,11 +22,11 @@ func (s *Search) confirmed(ctx context.Context, a Attempt) (o *Outcome) {
 		o = saver.Recall(a)
 	}
 	if o == nil {
+		run := s.hastyFirst
 		if s.Baseline && saves && !a.Spares { // other executors end no wait early, and a run with spares is repeated anyway
-			o = s.surveyFirst(ctx, a)
-		} else {
-			o = s.hastyFirst(ctx, a)
+			run = s.surveyFirst
 		}
+		o = watched(ctx, a, run)
 		if saves { // other executors report all failures of a run, and limit no wait
 			o = s.checkedForLoss(ctx, o)
 		}

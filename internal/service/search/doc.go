@@ -72,6 +72,9 @@
 // Runs first use short waits and prestarted processes to save time. A failure that relies on either is refuted only by
 // the same run with full waits, or by four runs with cold restarts. If time runs out first, there is no verdict.
 //
+// A store that drops its writes late does so once, and a client may overwrite them before it reads. So a scenario that
+// watches a linearizable store runs with up to four timings, until the chance that all of them missed it is below 1%.
+//
 // The wide cluster (see package service) first runs without faults. If that fails, every scenario uses the usual size,
 // and simrun try warns. Shrinking tries the usual size first. If a wide run shows an accepted bug in a scenario that
 // its entry doesn't list, the scenario is repeated at the usual size, and only that run counts.

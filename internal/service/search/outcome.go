@@ -54,6 +54,8 @@ type Outcome struct {
 	Windows    service.Windows
 	Warnings   []exits.Warning // about its outputs
 	Handover   Handover
+	// Blind is the chance that a loss during its service.Watch would have been overwritten before any client read it.
+	Blind float64
 
 	Failure
 	Judgment

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/service"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 )
@@ -113,4 +114,36 @@ func (h *history) readsAcross(at time.Duration) bool {
 		}
 	}
 	return false
+}
+
+// Blind returns search.Outcome.Blind.
+func (c *Checker) Blind() (chance float64) {
+	for _, in := range c.w.Injector.Injections {
+		if c.promise != nil && in.Action == service.Watch && in.For > 0 {
+			chance = max(chance, c.blindShare(in.Due, in.Due+time.Duration(in.For)))
+		}
+	}
+	return chance
+}
+
+// blindShare returns the share of an interval in which a loss of all keys would not show, because no key is read before its next write.
+func (h *history) blindShare(from, to time.Duration) float64 {
+	readNext, blind, until := map[string]bool{}, time.Duration(0), to
+	pass := func(at time.Duration) { // backwards in time
+		at = min(max(at, from), to)
+		if len(readNext) == 0 {
+			blind += until - at
+		}
+		until = at
+	}
+	for _, o := range slices.Backward(h.ops) {
+		pass(o.called)
+		if o.isOK() && o.f != write {
+			readNext[o.key] = true
+		} else if o.f != read && o.result != failed {
+			delete(readNext, o.key)
+		}
+	}
+	pass(from)
+	return float64(blind) / float64(to-from)
 }

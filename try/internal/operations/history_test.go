@@ -104,6 +104,26 @@ func TestOnlyAReadOfAnEarlierWriteShowsThatItSurvivedACrash(t *testing.T) {
 	}
 }
 
+func TestALossShowsOnlyWhileSomeKeyIsReadBeforeItsNextWrite(t *testing.T) {
+	const writeX, readX, readY = "a invoke write x 1; a ok write x; ", "a invoke read x; a ok read x 1; ", "a invoke read y; a ok read y null; "
+	for lines, want := range map[string]float64{
+		readX + readX + readX:                                  0,
+		writeX + writeX + readY:                                0,
+		readX + writeX + readX:                                 0.5,
+		readX + readX + writeX:                                 0.5,
+		readX + writeX + writeX:                                1,
+		readX + "a invoke write x 2; a info write x; " + readX: 0.5,
+		readX + "a invoke write x 2; a fail write x; " + readX: 0,
+		readX + "a invoke cas x [1,2]; a ok cas x; " + writeX:  0.5,
+		readX + "a invoke read x; a info read x; " + writeX:    1,
+	} {
+		h, _ := record(strings.Split(strings.TrimSuffix(lines, "; "), "; ")...)
+		if got := h.blindShare(0, 4*time.Millisecond); got != want {
+			t.Errorf("%s: got %v, want %v", lines, got, want)
+		}
+	}
+}
+
 func TestAKindOfOperationThatNeverSucceedsIsAGap(t *testing.T) {
 	h, _ := record("a invoke write x 1", "a ok write x", "a invoke cas x [1,2]", "a fail cas x")
 	if gaps := h.kindGaps(); len(gaps) != 2 || !gaps[0].Closed || gaps[1].Closed {

@@ -36,6 +36,7 @@ type outcome struct {
 	windows  service.Windows
 	warnings []exits.Warning
 	handover search.Handover
+	blind    float64
 	reused   bool // it is from the journal
 }
 
@@ -233,7 +234,7 @@ func (r *run) sumUp(o *outcome) {
 	if r.w.Round() > 0 && !r.w.Over() {
 		seen := r.w.Outcome().Seen
 		seen.Join(r.drawMap())
-		seen.Behaviour = r.behaviour()
+		seen.Behaviour, o.blind = r.behaviour(), r.history.Blind()
 		o.missed, o.asPlanned = r.w.Injector.Missed(append(r.effects.Work(), r.history.Work()...)), r.w.Injector.Deviation() == ""
 		if r.a.instead == nil && !r.w.RealTime {
 			o.windows = r.effects.Windows(r.newLines)
