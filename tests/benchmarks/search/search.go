@@ -22,7 +22,8 @@ package search
 import (
 	"trial/tests/benchmarks/search/bug"
 	"trial/tests/benchmarks/search/tuned"
+	"trial/tests/benchmarks/search/untuned"
 )
 
 // Sets has the bugs by the name of their package.
-var Sets = map[string][]bug.Bug{"tuned": tuned.Bugs}
+var Sets = map[string][]bug.Bug{"tuned": tuned.Bugs, "untuned": untuned.Bugs}
