@@ -13,7 +13,7 @@ type Services interface {
 	Services() []string
 }
 
-// Instance returns a target like "service K", but for the machine with a name. Its text is that name. Unlike a plain name, it is
+// Instance returns a target like "service K", but for the machine or client with a name. Its text is that name. Unlike a plain name, it is
 // valid before the machine exists.
 func Instance(name string) Target { return Target{Node: Service, Of: name} }
 
@@ -31,7 +31,7 @@ func (in *Injector) service(k string) (string, bool) {
 		return "", false
 	}
 	if !isServiceNumber(k) {
-		return k, slices.Contains(w.Services(), k)
+		return k, slices.Contains(w.Services(), k) || slices.Contains(in.world.Clients(), k)
 	}
 	names := slices.SortedFunc(slices.Values(w.Services()), compareNames)
 	if len(names) == 0 {

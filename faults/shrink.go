@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"math"
 	"slices"
 
 	"trial/clock"
@@ -23,6 +24,11 @@ func Shrink(s Schedule, budget int, fails func(Schedule) bool) (Schedule, int) {
 		s = tamer
 	}
 	return s, budget - sh.left
+}
+
+// Fewer is the first step of Shrink, without a budget.
+func Fewer(s Schedule, fails func(Schedule) bool) Schedule {
+	return (&shrinker{fails: fails, left: math.MaxInt}).fewerFaults(s)
 }
 
 // SimplerAnchors simplifies only the triggers of a schedule that fails: no earliest time, fewer
@@ -111,8 +117,8 @@ func milder(f Fault) []Fault {
 		out = append(out, g)
 	}
 	d := catalog.Of(f.Action)
-	if m := catalog.Of(d.Milder); m.Name != "" && (d.Target != catalog.Rollout || len(f.Left) == 1) {
-		add(func(g *Fault) { g.become(m) })
+	if g, ok := f.MilderAction(); ok {
+		out = append(out, g)
 	}
 	if d.Syntax.Has(catalog.Change) {
 		if f.After.Kind != "" {
@@ -150,9 +156,14 @@ func milder(f Fault) []Fault {
 	return out
 }
 
-// become changes the action of a fault, and drops the parts that the new one lacks.
-func (f *Fault) become(d *catalog.Fault) {
-	f.Action = Action(d.Name)
+// MilderAction returns the fault with a milder action, if there is one, and without the parts that this lacks.
+func (f Fault) MilderAction() (Fault, bool) {
+	was := catalog.Of(f.Action)
+	d := catalog.Of(was.Milder)
+	if d.Name == "" || was.Target == catalog.Rollout && len(f.Left) != 1 {
+		return f, false
+	}
+	f.Action, f.Left = Action(d.Name), slices.Clone(f.Left)
 	if !d.Syntax.Has(catalog.For) {
 		f.For = 0
 	}
@@ -164,6 +175,7 @@ func (f *Fault) become(d *catalog.Fault) {
 			f.Left[i].Volumes = 0
 		}
 	}
+	return f, true
 }
 
 // maxCountSteps is the largest count that is reduced in steps of one.

@@ -92,7 +92,33 @@ func (c Choices) Draw() (list faults.Schedule) {
 	return list.Sorted()
 }
 
-// MostChosen limits the faults that rapid and the fuzzer choose for a run. Many faults add a session to its time.
+// At returns one fault of each kind that suits an injection point of a service, without a target and a time. Those that outlast a
+// session have the given duration.
+func (c Choices) At(moment faults.RequestFault, beyondSession clock.Duration) (list []faults.Fault) {
+	for _, x := range c.forms {
+		isKnown := slices.ContainsFunc(list, func(f faults.Fault) bool { return f.Action == x.action && f.Class == x.class })
+		suits := x.moment == moment
+		switch {
+		case x.action == faults.Reset: // it fails a call to the database
+			suits = moment == beforeEffect
+		case x.hitsMachine(), x.action == faults.Cut, x.class == plan.HeartbeatClass:
+			suits = x.moment != anyTime
+		}
+		if isKnown || !suits {
+			continue
+		}
+		f := c.fault(x, Choice{})
+		if f.Request = moment; x.least == pastSession {
+			f.For = beyondSession
+		} else if f.For > 0 {
+			f.For = max(f.For, clock.Second)
+		}
+		list = append(list, f)
+	}
+	return list
+}
+
+// MostChosen limits the faults that rapid and the fuzzer add to those of a seed.
 const MostChosen = 8
 
 // choiceParts is the number of the parts of a Choice beside its form. The bytes from 128 on set them.
@@ -115,22 +141,6 @@ func (c Choices) Decode(input []byte) faults.Schedule {
 		}
 	}
 	return faults.Schedule(xslices.Map(chosen[:min(len(chosen), MostChosen)], c.Fault)).Sorted()
-}
-
-// FirstInputs returns n inputs for Decode that together have every form, if they can.
-func (c Choices) FirstInputs(n int) [][]byte {
-	const each = 3
-	inputs := make([][]byte, n)
-	for i := range each * n {
-		inputs[i%n] = append(inputs[i%n], byte(i%(choiceParts*Grades)))
-	}
-	set := func(part, grade int) byte { return byte((choiceParts+part)*Grades + grade%Grades) }
-	for form, x := range c.forms {
-		for i := form % 2; i < n && c.shrinksISR(x); i += 2 {
-			inputs[i] = append(inputs[i], byte(form), set(0, i), set(1, 1), set(2, 4+i%8), set(3, Grades/2))
-		}
-	}
-	return inputs
 }
 
 // HitsService reports whether the first target of a fault is "service K", or a faults.Instance.

@@ -23,13 +23,28 @@ func (c *Cluster) commitLine(machine string, by time.Duration) string {
 			return goprogram.LastCommit(p, machine, by)
 		}
 	}
-	for _, x := range slices.Backward(c.steps) {
-		if x.kind == storesOffsets && x.machine == machine && time.Duration(x.at) <= by {
-			frame, _ := runtime.CallersFrames(x.site[1:2]).Next() // the caller of the client's method
+	for _, x := range slices.Backward(c.commits) {
+		if x.machine == machine && x.at <= by {
+			frame, _ := runtime.CallersFrames(x.caller[:]).Next()
 			return fmt.Sprint(filepath.Base(frame.File), ":", frame.Line)
 		}
 	}
 	return ""
+}
+
+// commitCall is a call with which a service of Run commits offsets, or adds them to a transaction.
+type commitCall struct {
+	machine string
+	at      time.Duration
+	caller  [1]uintptr // of the client's method
+}
+
+func (c *Cluster) noteCommit() {
+	if c.thread != nil {
+		x := commitCall{machine: c.thread.replica.name, at: c.Now()}
+		runtime.Callers(3, x.caller[:])
+		c.commits = append(c.commits, x)
+	}
 }
 
 // checkResumed follows a check that needs no effects, and fails if the services have stopped working since the faults. A failure that

@@ -83,7 +83,7 @@ const (
 func (c *Cluster) awaitClientFaults() {
 	x := &c.clientFaults
 	leave := c.own()
-	waits := x.begun && !x.calmed && (len(x.list) > 0 || c.recordsSteps)
+	waits := x.begun && !x.calmed && (len(x.list) > 0 || c.steps != nil && c.steps.isCalm)
 	x.calmed = true
 	leave()
 	for from := c.Now(); waits; c.judge(c.runFor(time.Second)) {

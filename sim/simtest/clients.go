@@ -8,7 +8,6 @@ import (
 	"trial/checks/history"
 	"trial/client"
 	"trial/clock"
-	"trial/faults"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
@@ -106,7 +105,7 @@ func (p *Producer) send(topic string, partition int, key, value string) *Sent {
 // add notes a record that was passed to the client.
 func (p *Producer) add(topic, key, value string, s *run.Sent) *Sent {
 	at := time.Duration(p.c.stage.Now()) // during an event of the cluster, the clock of the goroutines may be ahead
-	p.c.noteStep(faults.SendRequest)
+	p.c.noteStep()
 	m := &Sent{Topic: topic, Key: key, Value: value, c: p.c, at: at, s: s}
 	p.sent = append(p.sent, m)
 	return m

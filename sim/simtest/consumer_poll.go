@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/faults"
 	"trial/internal/service/promise"
 	"trial/sim/cluster/run"
 )
@@ -39,6 +38,9 @@ func (k *consumer) Poll(timeout time.Duration) []Record {
 	c.thread.atPoll()
 	broken := k.fatalErr() != nil
 	k.beginPoll(timeout)
+	if c.noteStep(); c.thread != nil {
+		c.thread.replica.inPoll = true
+	}
 	end := c.Now() + timeout
 	p := k.pollOnce(timeout, broken)
 	for len(p.Records) == 0 && p.Err == nil && k.hasCallback() {
@@ -48,8 +50,8 @@ func (k *consumer) Poll(timeout time.Duration) []Record {
 	}
 	if len(p.Records) == 0 {
 		c.thread.atPoll()
-	} else if k.g.Group() != "" {
-		c.noteStep(faults.FetchRequest)
+	} else if t := c.thread; t != nil && c.steps != nil && k.g.Group() != "" {
+		t.replica.service.polls = append(t.replica.service.polls, c.now())
 	}
 	if broken && k.fatalErr() != nil && c.thread != nil {
 		c.thread.crash(k.fatalErr())

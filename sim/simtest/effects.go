@@ -322,13 +322,17 @@ func (e *Effects) waitEnds(p promise.Kind, of promise.Records, all []promise.Eff
 		wait.Until = progress + least
 	}
 	// One LastWait is enough for a run that has failed. Without services, only the function of Run itself could add an effect.
-	wait.Patient = sequence.NeedsEffects(p) && !c.hasty && !c.Failed() && (c.live != nil || len(c.hosted()) > 0)
+	wait.Patient = sequence.NeedsEffects(p) && !c.Failed() && (c.live != nil || len(c.hosted()) > 0)
+	isCut := c.hasty && wait.AddsLastWait()
+	wait.Patient = wait.Patient && !c.hasty
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	wait.Log = c.faultLog
 	_, end := wait.End(c.Now(), complete)
 	if c.Now() >= end && !complete {
-		wait.GiveUp(c.Now())
+		if wait.GiveUp(c.Now()); isCut {
+			c.seen.CutShort = cmp.Or(c.seen.CutShort, len(c.script.calls))
+		}
 	}
 	return end
 }

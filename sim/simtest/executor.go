@@ -36,12 +36,17 @@ type executor struct {
 	first     string         // the first situation of the present stage
 	longest   atomic.Int64   // the real time of a run that has passed
 
-	passedWithoutFaults atomic.Bool // a run that recorded steps had no failure and nothing to warn about
+	aimer               aimer
+	passedWithoutFaults bool // the first repeat had no failure and nothing to warn about
 
 	yield   func(search.Attempt, func()) bool // see drive
 	reports []func()                          // see later
 
-	inline      bool   // the fuzzer has made the subtest
+	failure *foundFailure // the latest one
+	told    *ran          // the latest run that was reported
+	choices int           // of rapid or the fuzzer
+
+	inline      bool   // rapid or the fuzzer has made the subtest
 	skip        string // why the subtest ends as skipped, or ""
 	selected    int    // subtests that have run
 	drawsFaults bool   // the user repeats a seed without naming its faults
@@ -56,7 +61,7 @@ const warningRuns = 20
 func (r *runner) newExecutor(t testing.TB) *executor {
 	t.Helper()
 	x := &executor{runner: r, ctx: context.Background(), t: t, root: t}
-	p := search.Plan{Trial: r.trialName(), Mistakes: r.mistakes(t), Jobs: 1, KeepGoing: r.cfg.KeepGoing && !r.cfg.expectsFailure()}
+	p := search.Plan{Trial: r.trialName(), Mistakes: r.mistakes(t), Then: x.aimAfter, Jobs: 1, KeepGoing: r.cfg.KeepGoing && !r.cfg.expectsFailure()}
 	if r.procs != nil && !selectsSubtests(t) {
 		p.Jobs = cap(slots)
 	} else if r.isParallel() && !selectsSubtests(t) {
@@ -119,11 +124,7 @@ func (x *executor) Declare(calm *search.Outcome) (*service.Setting, *service.Map
 
 // Parse implements search.Executor. The faults are a value of SIM_SHRUNK.
 func (x *executor) Parse(seed uint64, faults string) (search.Attempt, error) {
-	in := x.inputOf(seed)
-	in.final = true
-	if in.err == nil {
-		in.err = in.applyShrunk(faults)
-	}
+	in := x.exactly(seed, faults)
 	if in.err != nil {
 		in.err = fmt.Errorf("cannot run a regression case; fix or remove its entry in %s: %w", baseline.FileName, in.err)
 	}
@@ -179,9 +180,7 @@ func (x *executor) Run(ctx context.Context, a search.Attempt) *search.Outcome {
 			run = next
 		}
 	}
-	if failed := x.failBetweenSteps(a, run, func() bool { return ctx.Err() != nil }); failed != nil {
-		run = failed
-	}
+	run.in.recordsSteps = false
 	if len(run.script.repeated) == 0 { // the plan alone gives the same run
 		run.in.repeatsFaults = false
 	}
@@ -211,23 +210,26 @@ func (x *executor) execute(a search.Attempt, run *ran, stop <-chan struct{}) {
 		x.nameUnsimulated(x.t, own, &run.outcome)
 	case a.Counts && !a.Surveys:
 		x.runAndCompare(run, own)
-		run.outcome = x.explained(own, run.outcome, func(a attempt) outcome { return x.repeat(a, "") })
+		if x.live || x.cfg.expectsFailure() || x.cfg.KeepGoing { // otherwise only the shrunk run needs its cause
+			run.outcome = x.explained(own, run.outcome, x.repeatWhole)
+		}
 	default:
 		run.outcome = x.repeat(own, run.in.want)
 	}
 }
 
 // runAndCompare runs an attempt. To check determinism, it reruns every failure and a sample of the passes, and compares the results.
-// One of the two runs is screened.
+// One of the two runs is screened, and in Run also hasty.
 func (x *executor) runAndCompare(run *ran, a attempt) {
 	first, second := a, a
 	first.screened, second.screened = !run.in.twice && x.mayScreen(), run.in.twice && x.mayScreen()
+	first.hasty, second.hasty = first.screened && !x.live, second.screened && !x.live
 	if x.live {
 		run.outcome = x.exec(first, x.firstFiles(run.in), "")
 	} else {
 		run.outcome = x.run(first, nil, "")
 	}
-	if !x.live && run.key() != "" { // nothing can interrupt the second run
+	if !x.live && run.key() != "" && run.CutShort == 0 { // nothing can interrupt the second run
 		defer gotest.PrintAtTimeout(x.root, run.printed(0).String(), x.replayLine(run.in))()
 	}
 	isSample := run.in.twice && run.result.Events < manyEvents

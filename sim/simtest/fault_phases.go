@@ -95,15 +95,13 @@ func (x *faultPhases) moved(e *history.Event) {
 		next = map[int32]int64{}
 		x.next[use] = next
 	}
-	if e.Kind == history.SendInvoked {
-		x.worked(now, !isKnown || now >= x.lastWork.Add(burstGap))
-		return
+	isSend := e.Kind == history.SendInvoked
+	isNew := isSend || e.Offset >= next[e.Partition]
+	if !isSend {
+		x.consumers[e.Client], next[e.Partition] = true, max(next[e.Partition], e.Offset+1)
 	}
-	x.consumers[e.Client] = true
-	isNew := e.Offset >= next[e.Partition] && !x.c.clientFaults.calmed // Calm waits for the backlog
-	next[e.Partition] = max(next[e.Partition], e.Offset+1)
-	if isNew || !isKnown {
-		x.worked(now, !isKnown)
+	if isNew && !x.c.clientFaults.calmed || !isKnown { // Calm waits for the faults to end, and a service may send for ever
+		x.worked(now, !isKnown || isSend && now >= x.lastWork.Add(burstGap))
 	}
 }
 
@@ -164,16 +162,22 @@ func (s *shrinker) unroll() {
 	}
 	a := s.best
 	a.plan, a.repeatsFaults = a.plan.Clone(), false
-	for _, line := range s.r.repeat(s.best, s.found.Key).script.repeated {
+	if s.try(a) {
+		return
+	}
+	key := s.best.shrunk() // the passes come here again for each later candidate
+	if _, isKnown := s.repeated[key]; !isKnown && !s.IsOver() {
+		s.repeated[key] = s.r.repeat(s.best, s.found.Key).script.repeated
+	}
+	for _, line := range s.repeated[key] {
 		if err := a.applyPart(line); err != nil {
 			return
 		}
 	}
 	a.plan.Faults = a.plan.Faults.Sorted()
-	if len(a.plan.Faults) == len(s.best.plan.Faults) {
-		s.best = a
-	} else if s.try(a) {
-		s.drawn()
+	if s.try(a) {
+		s.fewer()
+		s.milder()
 		s.singles()
 	}
 }

@@ -54,7 +54,7 @@ func TestShrinkingKeepsOnlyTheRepetitionThatFails(t *testing.T) {
 	}).newExecutor(t)
 	in := x.inputOf(1)
 	must(t, in.applyShrunk(repeatLine+"; 5s stop n1 for 5s"))
-	small, _ := x.shrink(x.Run(x.ctx, in.planned()))
+	small, _, _ := x.shrink(x.Run(x.ctx, in.planned()), x.repeatWhole)
 	if list := small.plan.Faults; small.repeatsFaults || len(list) != 1 || time.Duration(list[0].At) < time.Minute {
 		t.Errorf("shrunk to %s", small.shrunk())
 	}

@@ -107,6 +107,7 @@ func (c *Cluster) struck(f run.Struck) {
 	c.noteInstances(f)
 	if f.Skipped == "" && !f.Ended {
 		c.noteKill(f)
+		c.noteStrike(f)
 		c.tell(f.At, c.script.own, ledger.TextOf(c.clientFaults.occurred(f.Fault)), f.Nodes, f.Fault)
 		c.saw.FollowSteps(func(x promise.FaultStep) { c.note(note{Kind: noteStep, Step: &x}) })
 		c.db.disconnect(f)
@@ -280,7 +281,7 @@ func (c *Cluster) Calm() {
 	c.awaitGivenOutage()
 	c.awaitClientFaults()
 	c.judge(c.inject(0, func() error {
-		c.given = givenFaults{}
+		c.given, c.stoppedFaults = givenFaults{}, true
 		run.RestartStopping(c.stage)
 		return c.stage.Calm()
 	}))

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"trial/client"
-	"trial/faults"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
@@ -128,8 +127,8 @@ func (g *GroupConsumer) Records() []Record {
 func (g *GroupConsumer) Commit() *Operation {
 	defer g.c.own()()
 	g.c.script.call(g.c, "%s commits", g.g.Name())
-	g.c.noteStep(faults.CommitRequest)
-	g.c.noteStep(storesOffsets)
+	g.c.noteStep()
+	g.c.noteCommit()
 	return g.c.operation(g.g.Commit())
 }
 

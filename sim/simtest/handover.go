@@ -1,11 +1,10 @@
 package simtest
 
 import (
-	"slices"
-
 	"trial/clock"
+	"trial/engine"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/service"
 )
 
 // State that an instance keeps for a partition goes stale when another one works on it. Random faults seldom show that, because the
@@ -16,35 +15,34 @@ const handoverShare = 8
 
 // handovers returns the faults that move partitions away from the first instance of a service, and back to the same process. The
 // other instances start late, work briefly, and stop. The rest of the input then waits for the first one, however long its rebalance takes.
-func (c *Cluster) handovers() (list []faults.Schedule) {
+func (c *Cluster) handovers() (list []aim) {
 	origin := c.clientFaults.origin
 	inPlan := func(at clock.Instant) clock.Instant { return clock.Instant(clock.Ms(at.Sub(origin).Ms() + 1)) }
 	for _, hosted := range c.services {
 		s, ok := hosted.(*simulatedService)
-		if !ok || len(s.machines) < 2 {
+		if !ok || len(s.machines) < 2 || len(s.polls) == 0 || !c.steps.isCalm || !c.cfg.allows(service.Deployments) {
 			continue
 		}
-		steps := func(kind faults.RequestKind) []serviceStep {
-			return xslices.Filter(c.steps, func(x serviceStep) bool { return x.kind == kind && slices.Contains(s.machines, x.machine) })
+		commits := 0
+		for _, x := range c.commits {
+			if c.replicas[x.machine].service == s {
+				commits++
+			}
 		}
-		polls := steps(faults.FetchRequest)
-		if len(polls) == 0 {
-			continue
-		}
-		worked, n := faults.RequestFault{When: faults.After, Kind: faults.FetchRequest}, len(polls)
-		if commits := len(steps(faults.CommitRequest)); commits > 0 { // a fetch may only restore state
+		worked, n := faults.RequestFault{When: faults.After, Kind: faults.FetchRequest}, len(s.polls)
+		if commits > 0 { // a fetch may only restore state
 			worked.Kind, n = faults.CommitRequest, min(n, commits)
 		}
 		worked.Skip = n / handoverShare / len(s.machines)
-		start, join := inPlan(s.started), inPlan(polls[len(polls)/handoverShare].at)
+		start, join := inPlan(s.started), inPlan(s.polls[len(s.polls)/handoverShare])
 		var stops faults.Schedule
 		for _, machine := range s.machines[1:] {
-			target := c.targetOf(machine)
+			target := []faults.Target{faults.Instance(machine)}
 			stops = append(stops,
 				faults.Fault{At: start, Action: faults.Stop, Left: target, For: max(join.Sub(start), clock.Millisecond)},
 				faults.Fault{At: join.Add(clock.Second), Action: faults.Stop, Left: target, Request: worked, For: c.beyondSession(machine)}) // a static member doesn't leave
 		}
-		list = append(list, stops.Sorted())
+		list = append(list, otherAim("handover "+s.name, 1, func(*engine.Stream) faults.Schedule { return stops }))
 	}
 	return list
 }

@@ -29,8 +29,13 @@ type input struct {
 	missed     string // of a variant: why the case itself has missed, or ""
 	hitsOthers bool   // a variant with other faults or instances, which can't make up for that
 
-	aimsAtMargin           bool // although it doesn't run twice; see aimed
-	aimsAtSteps, handsOver bool // see failBetweenSteps
+	aimsAtMargin bool // although it doesn't run twice; see aimed
+
+	// Only for the random faults of a seed; see aims.go.
+	isSeed, hasRepeats bool
+	index              int
+	isLast             bool // of the default seeds
+	hasDraws           bool // of rapid, before the call of its function
 }
 
 func (in *input) must(t *testing.T) {
@@ -43,6 +48,14 @@ func (in *input) must(t *testing.T) {
 func (r *runner) inputOf(seed uint64) input {
 	p, err := r.cfg.plan(seed)
 	return input{attempt: r.attemptOf(p), name: plan.SeedString(seed), err: err}
+}
+
+// asSeed gives an input the checks and the aimed repeats of the seed with an index, whoever has chosen it.
+func (r *runner) asSeed(in input, i int) input {
+	in.twice, in.aims, in.aimsAtMargin = i == 0 || !r.live && isSampled(i), true, !r.live && i == 1
+	in.isSeed, in.index, in.hasRepeats = true, i, in.err == nil && r.mayAim(in.attempt)
+	in.recordsSteps = in.hasRepeats && len(in.plan.Faults) > 0 && (i < firstSeeds || i%4 == 0 || gotest.IsFuzzWorker())
+	return in
 }
 
 // withRound returns the input of a seed with a round in place of its faults.
@@ -74,17 +87,21 @@ func (r *runner) replayed(t testing.TB) (in input, replays bool) {
 	if shrunk == "" {
 		return in, false
 	}
-	in = r.inputOf(r.seeds.Seed(0))
-	if in.err == nil {
+	return r.exactly(r.seeds.Seed(0), shrunk), true
+}
+
+// exactly returns the input that SIM_SEED and SIM_SHRUNK select.
+func (r *runner) exactly(seed uint64, shrunk string) input {
+	in := r.inputOf(seed)
+	if in.final = true; in.err == nil {
 		in.err = in.applyShrunk(shrunk)
 	}
-	in.final = true
-	return in, true
+	return in
 }
 
 // String tells inputs apart for the search.
 func (in input) String() string {
-	return fmt.Sprint(in.text(""), in.aims, in.aimsAtMargin, in.aimsAtSteps, in.handsOver)
+	return fmt.Sprint(in.text(""), in.aims, in.aimsAtMargin)
 }
 
 // planned returns the input as the search has it.

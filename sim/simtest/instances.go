@@ -70,7 +70,7 @@ func (s *script) byName(list faults.Schedule) faults.Schedule {
 	})
 }
 
-var plainName, brokerName = regexp.MustCompile(`^[a-zA-Z][\w.-]*$`), regexp.MustCompile(`^n\d+$`)
+var plainName, brokerName = regexp.MustCompile(`^[\d_]*[a-zA-Z][\w.-]*$`), regexp.MustCompile(`^n\d+$`)
 
 // mayBeInstance reports whether validate takes a word in a fault for an instance, and not for a broker or a role.
 func mayBeInstance(name string) bool {
@@ -99,7 +99,7 @@ func validate(p *plan.Plan) error {
 // absentInstance returns an instance that the faults of a complete run name, but the test hasn't started, or "".
 func (run *ran) absentInstance() string {
 	for _, t := range targetsOf(run.in.plan.Faults...) {
-		if name, ok := t.InstanceName(); ok && !slices.Contains(run.Instances, name) {
+		if name, ok := t.InstanceName(); ok && !slices.Contains(run.Instances, name) && !slices.Contains(run.Clients, name) {
 			return name
 		}
 	}

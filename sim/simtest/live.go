@@ -303,7 +303,7 @@ func (s *lockedSource) Uint64() uint64 {
 // inBubble runs an attempt in a bubble of this process. It calls done with the outcome before the goroutines
 // of the test and its services have ended.
 func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, files artifacts, want string, done func(outcome)) {
-	noDeadline := r.cfg.Situations != "" && a.round.LiftsDeadline()
+	given, noDeadline := a, r.cfg.Situations != "" && a.round.LiftsDeadline()
 	a.plan, a.round = a.shapedPlan(), a.round.WithoutShape()
 	rec := files.record(&opts)
 	opts.Margin, opts.Screened = true, a.screened
@@ -341,14 +341,14 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 			c.followWork(a)
 			rec.beforeCrash(c, a.plan)
 		})
-		o := r.play(t, c, want)
+		o := r.play(t, c, want, r.beginCase(given))
 		rec.write(c, a.plan, &o)
 		done(o)
 	})
 }
 
 // play runs the function and the checkers.
-func (r *runner) play(t *testing.T, c *Cluster, want string) outcome {
+func (r *runner) play(t *testing.T, c *Cluster, want string, endCase func(*Cluster)) outcome {
 	o := outcome{live: true}
 	ofTest, ofCase := laterCleanups(t), func() []func() { return nil }
 	if r.drawn != nil {
@@ -388,8 +388,7 @@ func (r *runner) play(t *testing.T, c *Cluster, want string) outcome {
 	if t.Failed() && (!c.Failed() || c.tolerance != nil) {
 		c.failedWithoutMessage()
 	}
-	r.endCase(c, &o)
-	if o.skipped {
+	if endCase(c); o.skipped || c.seen.Discarded {
 		return outcome{skipped: true, seen: seen{Draws: c.seen.Draws}}
 	}
 	if want == "" || !c.Failed() || c.fails[0].key != want {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"testing"
 
 	"trial/clock"
 	"trial/internal/service/promise"
@@ -81,7 +80,7 @@ func (o *outcome) followsLoss(i int) bool { return i == 1 && o.key() == lossless
 // a record that a safe configuration keeps on two brokers, so it does that only for a sample of such runs.
 func (r *runner) aimed(a attempt, o *outcome, isSample bool) (attempt, bool) {
 	d := o.Durability
-	isDue := isSample || d.Margin.Copies == 1 || len(d.Risks) > 0
+	isDue := isSample || d.Margin.Copies == 1
 	if !a.aims || !isDue || a.plan.Mode != plan.Lossless || o.key() != "" || o.skipped || !r.repeats() {
 		return a, false
 	}
@@ -95,7 +94,7 @@ func (r *runner) aimed(a attempt, o *outcome, isSample bool) (attempt, bool) {
 func (x *executor) followUp(first *ran) (next *ran, ok bool) {
 	in := first.in
 	in.twice = false
-	in.attempt, ok = x.aimed(in.attempt, &first.outcome, first.in.twice || in.aimsAtMargin)
+	in.attempt, ok = x.aimed(in.attempt, &first.outcome, first.in.twice || in.aimsAtMargin || in.want == "" && len(first.Durability.Risks) > 0)
 	return &ran{in: in}, ok && first.differs == ""
 }
 
@@ -108,31 +107,6 @@ func (o *outcome) takeFollowUp(next *outcome) (replaces bool) {
 		o.Durability.Aimed, o.Durability.Margin.Copies = true, min(o.Durability.Margin.Copies, m.Copies)
 	}
 	return false
-}
-
-// onceAimed is once for rapid and the fuzzer. If the aimed power failure fails the run, it is added to the attempt. rewind comes
-// before each further run, which needs mayRepeat.
-func (r *runner) onceAimed(t testing.TB, a *attempt, mayRepeat bool, rewind func()) outcome {
-	once := func(a attempt, screens bool) outcome {
-		a.screened = screens && mayRepeat && r.mayScreen()
-		o := r.once(t, a)
-		if a.screened = false; r.needsAllRules(&o) {
-			rewind()
-			o = r.once(t, a)
-		}
-		return o
-	}
-	o := once(*a, !isSampled(r.passes))
-	aimed, ok := r.aimed(*a, &o, false)
-	if !ok {
-		return o
-	}
-	rewind()
-	if next := once(aimed, true); o.takeFollowUp(&next) {
-		*a = aimed
-		return next
-	}
-	return o
 }
 
 // durabilityTotals sums up the runs that have passed.

@@ -23,7 +23,7 @@ func (c *Cluster) surveyServices() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.seen.Services, c.seen.Silent = len(c.services), len(c.services) > 0
-	c.seen.Instances = run.Machines(c.stage)
+	c.seen.Instances, c.seen.Clients = run.Machines(c.stage), run.Clients(c.stage)
 	for _, v := range c.services {
 		s := rounds.Survey(c.saw.Tap, v.Name(), v.Machines())
 		c.seen.Silent = c.seen.Silent && len(s.Requests) == 0

@@ -57,9 +57,7 @@ func (r *runner) showRun(in input, o *outcome, state overview.State) {
 		return
 	}
 	x := overview.Run{Name: cmp.Or(in.name, coverage.WithoutFaults), State: state, Faults: overview.StepsOf(o.struck()), Exits: xslices.Count(o.Repaired.Exits, exits.Exit.Counts), Standstill: o.Stood}
-	if r.drawn == nil {
-		x.Command = r.replayLine(in)
-	}
+	x.Command = r.replayLine(in)
 	for _, c := range o.Claims {
 		x.Checked = max(x.Checked, c.Records.Checked)
 	}
@@ -97,9 +95,7 @@ func (r *runner) showFailure(in input, o *outcome, state overview.State, timelin
 	s.AddText("Faults", o.faults(0, 0))
 	s.AddText("Stacks", o.stack...)
 	s.AddText("Output", slices.Concat(o.ends, o.lines, o.output[max(0, len(o.output)-fewLines):])...)
-	if r.drawn == nil {
-		s.AddCommand("Replay", r.replayLine(in))
-	}
+	s.AddCommand("Replay", r.replayLine(in))
 	html, _ := os.ReadFile(timeline)
 	s.SetTimeline(html)
 	r.shown.Stories = append(r.shown.Stories, s)

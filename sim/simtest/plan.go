@@ -69,7 +69,7 @@ func (c Config) mayKill() bool { return c.allows(service.Crashes) }
 // Pause that the service has forgotten. The faults of Config.Plan stay, because the function may wait for them.
 func (x *executor) tryWithoutFaults() {
 	s := x.search
-	isNeedless := s.Calm != nil || x.passedWithoutFaults.Load() || x.cfg.Faults == NoFaults || x.cfg.realBrokers() && !x.hasServices
+	isNeedless := s.Calm != nil || x.passedWithoutFaults || x.cfg.Faults == NoFaults || x.cfg.realBrokers() && !x.hasServices
 	if isNeedless || x.t.Failed() || x.passes == 0 || x.seeds.Single || s.Replays || x.cfg.scenarios != nil {
 		return
 	}
@@ -115,9 +115,8 @@ func (x *executor) planRuns() {
 	p.Seed, p.Selection = s.Seed(0), x.cfg.selection()
 	p.MayKill = x.live && x.repeats() && (len(p.Selection) > 0 || x.cfg.mayKill() && !s.Single)
 	p.Seeds = search.Seeds{Count: s.Count, Least: s.Count, For: s.Time, Draw: func(i int) search.Attempt {
-		in := x.inputOf(s.Seed(i))
-		in.twice, in.aims = i == 0 || !x.live && isSampled(i), true
-		in.aimsAtMargin, in.aimsAtSteps, in.handsOver = !x.live && i == 1, isSampled(i), isSampled(i) && i%handoverSeedEvery == 0
+		in := x.asSeed(x.inputOf(s.Seed(i)), i)
+		in.isLast = i == min(s.Count, firstSeeds)-1
 		return in.planned()
 	}}
 	if len(p.Selection) == 0 {

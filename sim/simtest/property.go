@@ -3,7 +3,6 @@ package simtest
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"os"
 	"slices"
 	"strconv"
@@ -14,7 +13,6 @@ import (
 
 	"trial/internal/escape"
 	"trial/internal/lessgc"
-	"trial/internal/report/overview"
 	"trial/internal/service/coverage"
 	"trial/sim/internal/gotest"
 	"trial/sim/simtest/internal/property"
@@ -31,7 +29,8 @@ var properties sync.Map
 // runnerOf returns the runner of a case. The test concludes after its last one.
 func runnerOf(c *property.Case) *runner {
 	r := newRunner(c.Test.Name(), c.Config.(Config).guided(), c.Function)
-	r.drawn, r.cases = c, map[string][]outcome{}
+	r.drawn = c
+	c.Test.Helper()
 	earlier, known := properties.LoadOrStore(c.Test, r.totals)
 	if known {
 		r.totals = earlier.(*totals)
@@ -39,6 +38,7 @@ func runnerOf(c *property.Case) *runner {
 		begun := time.Now()
 		c.Test.Cleanup(lessgc.Borrow())
 		c.Test.Cleanup(func() {
+			c.Test.Helper()
 			properties.Delete(c.Test)
 			if t, ok := c.Test.(*testing.T); ok && t.Skipped() {
 				return
@@ -70,102 +70,156 @@ func (r *runner) checkCases(t testing.TB, took time.Duration) {
 // mostEmptyCases without any other one show that a property has no records. rapid would try a thousand.
 const mostEmptyCases = 100
 
+// caseCall is what a call of gen.Run keeps from one case to the next.
+type caseCall struct {
+	*executor
+	key    [2]int
+	latest attempt              // its latest run, which rapid repeats if the case fails
+	known  map[string][]outcome // by property.Case.Before; rapid's shrinker often draws the same values again
+}
+
+func (r *runner) callOf(c *property.Case) *caseCall {
+	i := slices.IndexFunc(r.calls, func(k *caseCall) bool { return k.key == c.Call })
+	if i < 0 {
+		i, r.calls = len(r.calls), append(r.calls, &caseCall{executor: r.newExecutor(c.Test), key: c.Call, known: map[string][]outcome{}})
+	}
+	call := r.calls[i]
+	if c.Repeats {
+		c.Replay = call.drawn.Replay
+	}
+	call.runner, r.call, r.own = r, i+1, call
+	return call
+}
+
 // runCase runs a case of rapid.
 func runCase(c property.Case) (property.Outcome, error) {
+	c.Test.Helper()
 	r := runnerOf(&c)
-	p, err := r.cfg.guidedPlan(c.Seed, c.Faults)
-	err = cmp.Or(r.cfg.checkGuided("rapid", "-rapid.checks"), err)
 	t, isTest := c.Test.(*testing.T)
 	defer r.reportTo(c.Test)()
-	switch {
-	case err != nil:
+	if err := cmp.Or(r.cfg.checkGuided("rapid", "-rapid.checks"), r.cfg.check()); err != nil {
 		return property.Outcome{}, err
-	case r.live && (!isTest || c.Draws == nil || gotest.IsFuzzWorker()):
+	} else if r.live && (!isTest || c.Draws == nil || gotest.IsFuzzWorker()) {
 		return property.Outcome{}, errors.New("a function that takes a *LiveCluster needs rapid.Check with a *testing.T, and the rapid version in Trial's go.mod; to fuzz it, use simtest.Fuzz")
+	}
+	if !c.Wanted && runDir == "" {
+		r.prepare(c.Test)
+	}
+	call := r.callOf(&c)
+	list := call.chosen(c.Seed, c.Faults, c.IsStored)
+	if c.Exact != nil {
+		list = []input{r.exactly(c.Exact.Seed, c.Exact.Faults)}
+	}
+	switch {
+	case list[0].err != nil:
+		return property.Outcome{}, list[0].err
 	case c.Wanted:
-		c.Begin()
+		r.call = childOrder().Call
 		r.asChild(t)
-	case runDir != "" && (r.live || !c.Precedes):
+	case runDir != "":
 		return property.Outcome{}, nil
 	case r.emptyCases == r.passes && r.passes >= mostEmptyCases:
 		return property.Outcome{Empty: true}, nil
 	}
-	r.prepare(c.Test)
-	a := r.attemptOf(p)
-	o := r.runOrRecall(a)
-	if o.skipped && !r.live && isTest { // by the testing.T, which means the whole test; rapid's own Skip is a panic
+	var o outcome
+	switch {
+	case c.Repeats || call.failure != nil:
+		o = call.again()
+	case c.Begin == nil || gotest.IsFuzzWorker():
+		return call.onlyOnce(list[len(list)-1].attempt), nil
+	default:
+		o = call.try(t, list)
+	}
+	if o.skipped && !o.Discarded && !r.live { // by the testing.T, which means the whole test
 		t.Skip(strings.Join(o.output, "\n"))
 	}
-	r.progress.afterCase(r.name, &o)
-	return r.judgeCase(a, &o), nil
+	out := property.Outcome{Ran: true, Draws: o.Draws, Output: escape.Text(strings.TrimSpace(o.DrawLog + strings.Join(o.output, "\n")))}
+	out.Exact = property.Exact{Seed: call.latest.plan.Seed, Faults: call.latest.shrunk()}
+	if f := call.failure; f != nil && o.key() == f.was.key() {
+		out.Failed = true
+		out.Text, _, _ = strings.Cut(escape.Text(o.printed(0).String()), "\n") // the report follows rapid's
+	} else if out.Empty = o.skipped || o.finding || o.key() == "" && o.lacksRecords(); o.key() == "" {
+		o.output = nil
+		out.Text = o.passText()
+	}
+	return out, nil
 }
 
-// runOrRecall returns the outcome of a case. While rapid shrinks, many of its attempts give the same values, and its time is limited.
-func (r *runner) runOrRecall(a attempt) outcome {
-	c := r.drawn
-	key, repeats := c.Before+a.text(""), c.Ahead != nil && r.live && r.repeats()
-	for _, o := range r.cases[key] {
-		if ahead := c.Ahead(); len(ahead) >= len(o.Words) && slices.Equal(ahead[:len(o.Words)], o.Words) {
+// try adds the inputs of a new case to the search, and returns the failure or the last run.
+func (call *caseCall) try(t *testing.T, list []input) outcome {
+	t.Helper()
+	x, hadFailed := call.executor, t.Failed()
+	x.seeds, x.told, call.latest = selectSeeds(t, x.cfg), &ran{}, list[len(list)-1].attempt
+	list[len(list)-1].hasDraws = x.drawn.HasDraws
+	isFirst := !x.inline
+	if isFirst {
+		x.inline = true
+		x.tryKept()
+	}
+	if isFirst && !x.drawn.HasDraws && len(x.told.Words) == 0 { // a regression case may need other draws
+		for _, gap := range x.search.Facts().Shortfalls {
+			x.leaveOut(t, gap.Subject, gap.Text)
+		}
+	}
+	if !isFirst || !x.search.Replays {
+		x.tryChosen(list)
+	}
+	switch f := x.failure; {
+	case f != nil:
+		t.ArtifactDir() // its own cleanup must come later
+		t.Cleanup(x.reportFailure)
+		if call.latest = f.in.attempt; x.live {
+			shrinkLonger()
+		}
+		return *f.small
+	case t.Failed() && !hadFailed: // no run can show this again
+		t.FailNow()
+	case x.search.HasEnded():
+		x.facts.Undone = []string{tooLong}
+	case x.told.key() == "" && !x.told.skipped && x.told.lacksRecords():
+		x.emptyCases++
+	}
+	return x.told.outcome
+}
+
+// again repeats the latest run with the draws of the present case.
+func (call *caseCall) again() outcome {
+	c, f := call.drawn, call.failure
+	if f == nil { // the property has failed outside this call
+		return call.once(c.Test, call.latest)
+	} else if f.was.endsTest() || c.Ahead == nil && !c.Test.Failed() || !c.HasDraws && len(f.was.Words) == 0 {
+		return *f.small
+	} else if c.Test.Failed() && call.repeats() { // rapid shows its smallest case
+		f.small = call.rerunForReport(c.Test, f.in, new(call.runForReport(c.Test, f.in)), f.small)
+		return *f.small
+	}
+	mayRecall := call.repeats()
+	for _, o := range call.known[c.Before] {
+		if mayRecall && len(c.Ahead()) >= len(o.Words) && slices.Equal(c.Ahead()[:len(o.Words)], o.Words) {
 			return o
 		}
 	}
-	rewind := func() {} // a function in another process leaves the draws of this one as they are
-	if a.aims = r.live || c.Mark != nil; a.aims && !r.live {
-		rewind = c.Mark()
+	var o outcome
+	if call.repeats() {
+		o = call.repeat(call.latest, f.was.key())
+	} else {
+		o = call.once(c.Test, call.latest)
 	}
-	o := r.onceAimed(c.Test, &a, a.aims, rewind)
-	isRewound := false
-	o.finding = (r.live || c.Mark != nil) && r.isFinding(a, &o, func(control attempt) outcome {
-		rewind()
-		isRewound = !r.live
-		return r.once(c.Test, control)
-	})
-	if isRewound && !o.finding { // rapid must record the draws of the failure
-		rewind()
-		r.once(c.Test, a)
+	if mayRecall && o.Draws != nil && !o.skipped {
+		call.known[c.Before] = append(call.known[c.Before], o)
 	}
-	if o.key() == losslessKey && c.Mark != nil && !r.live { // only a recorded run has a story
-		rewind()
-		o.story = r.runWith(a, nil, artifacts{Story: true}, "").story
-	}
-	r.nameUnsimulated(c.Test, a, &o)
-	if repeats && o.Draws != nil && !o.skipped {
-		r.cases[key] = append(r.cases[key], o)
-	}
+	call.progress.tell(call.name, "rapid is shrinking the draws")
 	return o
 }
 
-func (r *runner) judgeCase(a attempt, o *outcome) property.Outcome {
-	out := property.Outcome{Panic: o.panicked, Remote: r.procs != nil, Draws: o.Draws, Faults: escape.Text(o.faults(0, 0))}
-	switch {
-	case o.key() == timedOut:
-		r.facts.Undone = []string{tooLong}
-	case o.key() == clientLock:
-		r.incomplete = append(r.incomplete, o.fails[0].String())
-	case o.skipped:
-		out.Empty = true
-	case o.finding: // rapid draws another case in its place
-		w := warningOfFinding("a rapid case", o, strings.TrimSpace(r.line("")+" "+r.drawn.Replay))
-		r.addWarning(w)
-		r.showFinding(w.text(), w.cause.Code, "", true)
-		out.Text, out.Empty = escape.Text(w.text()), true
-	case o.key() == "":
-		r.passed(r.drawn.Test, a, o)
-		r.showRun(input{name: fmt.Sprint("case ", r.passes)}, o, overview.Passed)
-		r.repairs.add("a rapid case", o.Repaired)
-		out.Text, out.Empty = o.passText(), o.lacksRecords()
-		if out.Empty {
-			r.emptyCases++
-		}
-	default:
-		if r.live {
-			shrinkLonger()
-		}
-		// rapid ends with its smallest case, which replaces the earlier ones.
-		r.shown.Stories = slices.DeleteFunc(r.shown.Stories, func(s overview.Story) bool { return !s.Warning })
-		r.showFailure(input{name: "the smallest failing case"}, o, overview.Failed, "")
-		out.Output, o.output = escape.Text(strings.Join(o.output, "\n")), nil
-		out.Failed, out.Text = true, escape.Text(r.describe(a, o, o, shrinking{}))
+// onlyOnce is for a case without time or means for a second run.
+func (r *runner) onlyOnce(a attempt) property.Outcome {
+	o := r.once(r.drawn.Test, a)
+	out := property.Outcome{Ran: r.drawn.Begin != nil, Draws: o.Draws, Panic: o.panicked, Failed: o.key() != ""}
+	if out.Empty = o.skipped || !out.Failed && o.lacksRecords(); out.Failed {
+		out.Text = escape.Text(r.describe(a, &o, &o, shrinking{}))
+	} else if !o.skipped {
+		r.passed(r.drawn.Test, a, &o)
 	}
 	return out
 }
@@ -173,17 +227,24 @@ func (r *runner) judgeCase(a attempt, o *outcome) property.Outcome {
 // shrinkLonger gives rapid more than its 30 seconds, because one drawn number needs about a hundred runs.
 var shrinkLonger = sync.OnceFunc(func() { gotest.SetDefault("rapid.shrinktime", cmp.Or(os.Getenv("RAPID_SHRINKTIME"), "2m")) })
 
-// endCase takes over what a function of Live has told rapid. In a process of its own, rapid cannot report that.
-func (r *runner) endCase(c *Cluster, o *outcome) {
-	if r.drawn == nil || !r.drawn.Wanted {
-		o.panicked = c.exit.panicked
-		return
+// beginCase precedes a run in this process. Its result takes over what the function has told rapid.
+func (r *runner) beginCase(a attempt) (end func(*Cluster)) {
+	if r.drawn == nil || r.drawn.Begin == nil {
+		return func(*Cluster) {}
 	}
-	end := r.drawn.End(c.exit.panicked)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.seen.Draws, c.seen.Words, o.skipped = end.Draws, end.Words, o.skipped || end.Skipped
-	if end.Failure != "" {
-		c.fails = []failure{{"rapid", c.now(), end.Failure}}
+	if r.own.failure == nil {
+		r.own.latest = a
+	}
+	ending := r.drawn.Begin()
+	return func(c *Cluster) {
+		e := ending(c.exit.panicked)
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.seen.Draws, c.seen.Words, c.seen.DrawLog, c.seen.Discarded = e.Draws, e.Words, e.Output, e.Skipped
+		if c.exit.panicked = nil; e.Skipped {
+			c.fails, c.exit.skipped = nil, true
+		} else if e.Failure != "" {
+			c.fails = []failure{{"rapid " + c.exit.at, c.now(), e.Failure}}
+		}
 	}
 }

@@ -22,13 +22,26 @@ import (
 	"trial/sim/internal/gotest"
 )
 
-// rerunForReport runs a shrunk input with its trace, and returns that run. was is the failure before shrinking; it is returned if
-// there is no need or no way to rerun.
-func (r *runner) rerunForReport(t testing.TB, in input, was *outcome, how shrinking) *outcome {
+// rerunForReport returns the run that a report shows: again, or else a traced run of the input. was is the failure before shrinking;
+// it is returned if there is no need or no way to rerun.
+func (r *runner) rerunForReport(t testing.TB, in input, again, was *outcome) *outcome {
 	t.Helper()
-	if r.live && !gotest.KeepsArtifacts() && how.runs <= 0 || !r.repeats() || was.endsTest() {
+	if again == nil && (r.live && !gotest.KeepsArtifacts() || !r.repeats() || was.endsTest()) {
 		return was
+	} else if again == nil {
+		again = new(r.runForReport(t, in))
 	}
+	if again.key() == was.key() {
+		return again
+	} else if again.key() != timedOut && again.key() != noProcess { // this must not happen; if it does, report the failure that was really found
+		t.Errorf("internal error: the shrunk run failed with %q instead of %q", again.key(), was.key())
+	}
+	return was
+}
+
+// runForReport runs an input with its story and its artifacts.
+func (r *runner) runForReport(t testing.TB, in input) outcome {
+	t.Helper()
 	a, files := in.attempt, r.files(t, in.plan.Seed, cmp.Or(in.replay, in.variables()))
 	traced := func(a attempt) outcome {
 		o, err := r.traced(a, files)
@@ -43,12 +56,7 @@ func (r *runner) rerunForReport(t testing.TB, in input, was *outcome, how shrink
 		files.Trace, files.Crash = "", &note{At: f.at, Key: f.key, Text: f.text}
 		r.exec(a, files, "")
 	}
-	if again.key() == was.key() {
-		return &again
-	} else if again.key() != timedOut && again.key() != noProcess { // this must not happen; if it does, report the failure that was really found
-		t.Errorf("internal error: the shrunk run failed with %q instead of %q", again.key(), was.key())
-	}
-	return was
+	return again
 }
 
 // report prints a failure: the verdict, the faults that are needed, the command that replays it, and the paths of plan and trace.
@@ -188,6 +196,8 @@ const pageName = "timeline.html"
 func (r *runner) traced(a attempt, files artifacts) (outcome, error) {
 	if r.live {
 		return r.exec(a, files, ""), nil
+	} else if !gotest.KeepsArtifacts() {
+		return r.runWith(a, nil, files, ""), nil
 	}
 	f, err := os.Create(files.Trace)
 	if err != nil {
@@ -266,8 +276,8 @@ func count(n int, what string) string { return phrase.Count(n, what) }
 
 // line returns the command that runs this test with the given environment variable.
 func (r *runner) line(env string) string {
-	if r.fuzzed != "" { // the name of the subtest selects an input of the fuzzer
-		return gotest.Command("", r.fuzzed)
+	if r.drawn != nil {
+		return strings.TrimSpace(gotest.Command(env, r.name) + " " + r.drawn.Replay)
 	}
 	return gotest.Command(env, r.name)
 }

@@ -18,7 +18,6 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/weakness"
-	"trial/faults"
 	"trial/internal/escape"
 	"trial/internal/lessgc"
 	"trial/internal/report/explain"
@@ -97,14 +96,14 @@ type runner struct {
 	shrunk bool     // one failure was shrunk: others are only reported
 	call   int      // which call of Run or Live in its test this is, counted from 1
 	seeds  gotest.Seeds
-	fuzzed string // the subtest of the input that the fuzzer has selected and stores, or ""
-	over   bool   // the process of a run has made it
-	found  bool   // the failure of Config.WantCode or Config.WantFailure
+	over   bool // the process of a run has made it
+	found  bool // the failure of Config.WantCode or Config.WantFailure
 
 	fixedPhase bool // the test has set Config.FaultsFor
 
 	*totals
 	drawn *property.Case // nil unless rapid has chosen the run
+	own   *caseCall      // of that case
 	test  testing.TB     // see reportTo; may be nil
 
 	// Only for Live.
@@ -133,7 +132,7 @@ type attempt struct {
 	references references
 
 	screened     bool // see screen.go
-	recordsSteps bool // only the function's verdict and the faults to aim are wanted, so the brokers' rules are not checked
+	recordsSteps bool // see steps.go
 
 	rerun promise.Rerun // see runner.explained
 	hasty bool          // it does without sequence.LastWait, so a run without haste must confirm its failure
@@ -166,8 +165,8 @@ type outcome struct {
 
 	// Only for Run.
 	panicked any
-	// betweenSteps and handovers have the faults of further runs, if the attempt records steps.
-	betweenSteps, handovers []faults.Schedule
+	aims     []aim    // if the attempt records steps
+	pairs    []uint64 // see stepLog
 
 	// Only for Live.
 	live    bool
@@ -211,8 +210,12 @@ type seen struct {
 	Repaired   repaired
 	Compared   compared
 	Durability durability
-	Draws      []byte // see property.Ending
-	Words      []uint64
+
+	// See property.Ending.
+	Draws     []byte
+	Words     []uint64
+	DrawLog   string
+	Discarded bool
 
 	SettingNotes []string          // for configs that the function or Config.Groups has set
 	Unfired      map[string]string // why faults of the plan had no effect, by faultKey
@@ -224,6 +227,7 @@ type seen struct {
 
 	FirstLoss    promise.FirstLoss // of the first failure
 	WaitedInVain bool              // a check has failed after sequence.LastWait
+	CutShort     int               // the calls before a hasty run has left out that wait, or 0
 
 	Weaknesses []weakness.Kind // that have taken effect, and may affect clients
 
@@ -231,7 +235,8 @@ type seen struct {
 
 	SkippedShares []string // see promise.Witness.SkippedShares
 
-	Instances  []string // that the faults of services can name
+	Instances  []string // that "service K" can mean
+	Clients    []string // those, and the other nodes that a fault can name
 	Uninjected []string // faults of the function that had no effect
 	Unchecked  bool     // Kafka guarantees nothing under the faults of this run
 
@@ -301,13 +306,15 @@ func (r *runner) simulate(a attempt, trace io.Writer, files artifacts, want stri
 	go func() {
 		opts := run.RunOptions{Trace: trace}
 		rec := files.record(&opts)
-		opts.Margin, opts.Screened = true, a.screened || a.recordsSteps
+		opts.Margin, opts.Screened = true, a.screened
 		c.open(a, opts)
 		plays := len(c.fails) == 0 && c.stage.Err() == nil
+		endCase := r.beginCase(a)
 		defer func() {
 			if plays {
 				c.ending()
 			}
+			endCase(c)
 			o = c.finish(want)
 			rec.write(c, a.plan, &o)
 			c.endThreads()
@@ -339,6 +346,7 @@ func (c *Cluster) open(a attempt, opts run.RunOptions) {
 	c.saw = promise.Watch(c.stage)
 	c.saw.Rerun = a.rerun
 	c.watchLoops()
+	c.watchSteps(a)
 	c.stage.OnFault(c.struck)
 	c.followWork(a)
 	if round := c.chooseTimeouts(a); len(round) > 0 {
@@ -349,15 +357,18 @@ func (c *Cluster) open(a attempt, opts run.RunOptions) {
 
 // finish ends a run of Run.
 func (c *Cluster) finish(want string) outcome {
-	o := outcome{panicked: c.exit.panicked, betweenSteps: c.faultsBetweenSteps(), handovers: c.handovers()}
+	o := outcome{panicked: c.exit.panicked, aims: c.aims()}
+	if c.steps != nil {
+		o.pairs = c.steps.pairs
+	}
 	if c.clientFaults.begun {
 		c.seen.Machines = len(run.Machines(c.stage))
 	}
 	c.halted = true
 	if c.exit.skipped && len(c.fails) == 0 {
 		c.stage.Abandon()
-		return outcome{skipped: true, output: c.exit.skipText}
-	} else if c.stepping || c.recordsSteps || len(c.fails) > 0 && c.fails[0].key == want { // the first means that the function has ended inside an event
+		return outcome{skipped: true, output: c.exit.skipText, seen: seen{Draws: c.seen.Draws, Discarded: c.seen.Discarded}}
+	} else if c.stepping || len(c.fails) > 0 && c.fails[0].key == want { // the first means that the function has ended inside an event
 		c.stage.Abandon()
 	} else {
 		run.EndMachines(c.stage)
@@ -384,7 +395,7 @@ func (r *runner) cluster(a attempt) *Cluster {
 	return &Cluster{
 		topicNames: xslices.Map(r.cfg.Topics, func(t Topic) string { return t.Name }),
 		cfg:        r.cfg, seed: a.plan.Seed, brokers: a.plan.BrokerNames(), rng: rand.New(rand.NewPCG(a.plan.Seed, 1)), script: script{skip: a.skip, limits: a.sizes, waiting: map[string]string{}}, where: locator(r.dirs), sink: r.sink,
-		runner: r, tolerance: a.tolerance, dirs: r.dirs, references: a.references, recordsSteps: a.recordsSteps, hasty: a.hasty,
+		runner: r, tolerance: a.tolerance, dirs: r.dirs, references: a.references, replicas: map[string]*replica{}, hasty: a.hasty,
 		seen: seen{Screened: a.screened},
 	}
 }
@@ -509,6 +520,9 @@ func (c *Cluster) nothingWritten() string {
 
 // differ describes the difference between two runs of one attempt, or returns "".
 func differ(a, b *outcome) string {
+	if n := b.CutShort; n > 0 && n <= len(a.script.calls) && slices.Equal(a.script.calls[:n], b.script.calls[:n]) {
+		return "" // a has waited longer
+	}
 	sameEvents := a.result.Hash == b.result.Hash && a.result.Events == b.result.Events
 	if a.Screened != b.Screened { // the final checks take different times
 		sameEvents = a.Returned == b.Returned

@@ -28,7 +28,7 @@ func (r *runner) needsAllRules(o *outcome) bool {
 	if !o.Screened {
 		return false
 	}
-	warns := len(o.Repaired.Exits)+len(o.Repaired.Outputs)+len(o.Weaknesses)+len(o.Met.Accepted) > 0
+	warns := len(o.Repaired.Exits)+len(o.Repaired.Outputs)+len(o.Weaknesses)+len(o.Met.Accepted)+o.CutShort > 0
 	if r.screening.runs.Add(1); o.key() == "" && !warns && !o.Durability.Lost || o.endsTest() {
 		return false
 	}

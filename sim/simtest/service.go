@@ -43,6 +43,7 @@ func (c *Cluster) Service(name string, replicas int, main func(p *Process) error
 	s := &simulatedService{name: name, main: main, started: c.now()}
 	for i := range replicas {
 		m := &replica{service: s, name: fmt.Sprint(name, "-", i+1)}
+		c.replicas[m.name] = m
 		c.must(run.StartMachine(c.stage, m.name, func(host *run.Process) run.Code { return c.newThread(m, host) }))
 		s.machines = append(s.machines, m.name)
 	}
@@ -59,6 +60,7 @@ type simulatedService struct {
 	started  clock.Instant
 	machines []string
 	exits    []bubble.Exit
+	polls    []clock.Instant // that have returned a group's records, if the run records steps
 }
 
 func (s *simulatedService) Name() string         { return s.name }
@@ -70,6 +72,7 @@ type replica struct {
 	service *simulatedService
 	name    string
 	backOff clientlink.BackOff
+	trail
 }
 
 // Process is one instance of a [Cluster.Service], from its start until it exits or is killed. Its clients end with it.

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"trial/clock"
 	"trial/faults"
 	"trial/internal/service"
 	"trial/internal/service/search"
@@ -18,69 +19,78 @@ type shrinking struct {
 	note string // why the search has ended early, as a line of the report
 }
 
-// shrinkFirst replaces the input of a failed run by a shrunk one, if its failure is the first of the test that can be shrunk.
-func (x *executor) shrinkFirst(in *input, found *search.Outcome) shrinking {
+// shrinkFirst shrinks the input of a failed run, if its failure is the first of the test that can be shrunk. It then also returns the
+// result of rerun for that input.
+func (x *executor) shrinkFirst(in *input, found *search.Outcome, rerun func(attempt) outcome) (*outcome, shrinking) {
 	if in.final || x.cfg.ShrinkRuns <= 0 || ranOf(found).endsTest() {
-		return shrinking{}
+		return nil, shrinking{}
 	}
 	if x.shrunk || !x.repeats() {
-		return shrinking{runs: -1}
+		return nil, shrinking{runs: -1}
 	}
 	x.shrunk = true
-	small, how := x.shrink(found)
+	small, again, how := x.shrink(found, rerun)
 	in.attempt = small
-	return how
+	return again, how
 }
 
-// shrink looks for fewer and milder faults with which the run shows the same mistake. It
-// changes the faults of the plan and those of the function; for Live also the order of
-// goroutines and the sizes that the function chose. The result does not depend on the machine.
-func (x *executor) shrink(found *search.Outcome) (attempt, shrinking) {
+// shrink looks for fewer and milder faults with which the run shows the same mistake. It changes the faults of the plan and those of
+// the function; for Live also the order of goroutines and the sizes that the function chose. The result does not depend on the machine.
+// Its candidates take shortcuts, so rerun must confirm the last one. Its outcome is nil if the -timeout has come first.
+func (x *executor) shrink(found *search.Outcome, rerun func(attempt) outcome) (attempt, *outcome, shrinking) {
 	run := ranOf(found)
-	quick := run.in.attempt
-	quick.hasty, quick.screened = run.WaitedInVain, !x.cfg.testsBrokers() && !run.BreaksRule && len(run.Weaknesses) == 0
-	small, how := x.shrinkFrom(found, quick)
-	small.hasty, small.screened = false, false
-	if !quick.hasty && !quick.screened || how.runs <= 0 {
-		return small, how
+	start := run.in.attempt
+	start.hasty, start.screened = run.WaitedInVain || run.CutShort > 0, !x.cfg.testsBrokers() && !run.BreaksRule && len(run.Weaknesses) == 0
+	for {
+		small, how := x.shrinkFrom(found, start)
+		if small.hasty, small.screened = false, false; how.runs < 0 {
+			return small, nil, how
+		}
+		if again := rerun(small); again.key() == found.Key || !start.hasty && !start.screened {
+			return small, &again, how
+		}
+		start.hasty, start.screened = false, false // with those faults the record is only late, or a rule explains its fate
 	}
-	if confirmed := x.repeat(small, found.Key); confirmed.key() == found.Key {
-		return small, how
-	}
-	return x.shrinkFrom(found, run.in.attempt) // with those faults the record is only late, or a rule explains its fate
 }
+
+func (r *runner) repeatWhole(a attempt) outcome { return r.repeat(a, "") }
+
+var unlimited = search.Cost{Runs: math.MaxInt, Virtual: math.MaxInt64}
 
 func (x *executor) shrinkFrom(found *search.Outcome, start attempt) (attempt, shrinking) {
 	run := ranOf(found)
-	s := &shrinker{r: x.runner, found: found, own: run.script.count, best: start}
+	s := &shrinker{r: x.runner, found: found, own: run.script.count, best: start, repeated: map[string][]string{}}
+	if len(run.Words) > 0 { // rapid removes those with the draws that have chosen them
+		s.own = 0
+	}
 	var how shrinking
-	var progress shrinkProgress
-	progress.begin()
 	reduce := func(limit search.Cost, passes func()) {
 		from := s.best
 		x.search.Reduce(x.ctx, found, limit, func(k *search.Shrinker) {
 			s.Shrinker, s.best = k, from
 			passes()
-			progress.tell(x.name, how.runs+k.Used.Runs, len(s.best.plan.Faults)+len(s.best.round)+s.own-len(s.best.skip))
+			left := len(s.best.plan.Faults) + len(s.best.round) + s.own - len(s.best.skip)
+			x.progress.tell(x.name, count(left, "fault")+" left after "+count(how.runs+k.Used.Runs, "run"))
 		})
-	}
-	unlimited := search.Cost{Runs: math.MaxInt, Virtual: math.MaxInt64}
-	minimize := func() {
-		if x.cfg.minimizes && !s.Interrupted {
-			reduce(unlimited, func() { s.singles(); s.unroll() })
-			how.runs += s.Used.Runs
-		}
 	}
 	// Without some faults a record has the fewest copies at another time, so each candidate gets its own power failure.
 	aims := run.Durability.Lost && s.best.plan.Mode == plan.Lossless
 	s.best.aims = aims
-	reduce(search.Cost{Runs: x.cfg.ShrinkRuns, Virtual: x.cfg.ShrinkTime}, func() { s.passes(&run.outcome) })
-	how = shrinking{s.Used.Runs, s.limitNote()}
-	minimize()
+	reduce(search.Cost{Runs: x.cfg.ShrinkRuns, Virtual: x.cfg.ShrinkTime}, func() {
+		s.passes(&run.outcome)
+		if how.note = s.limitNote(); x.cfg.minimizes {
+			s.Limit, s.Reached = unlimited, false
+			s.singles()
+			s.unroll()
+		}
+	})
+	how.runs = s.Used.Runs
 	if aims && !s.Interrupted {
 		s.best = ranOf(x.Run(x.ctx, s.candidate(s.best))).in.attempt
-		s.best.aims, s.Interrupted = false, x.ctx.Err() != nil
-		minimize()
+		if s.best.aims, s.Interrupted = false, x.ctx.Err() != nil; x.cfg.minimizes && !s.Interrupted {
+			reduce(unlimited, s.singles)
+			how.runs += s.Used.Runs
+		}
 	}
 	small := s.best
 	if !x.cfg.realBrokers() && !s.Interrupted { // the runs of real brokers take too long for this
@@ -112,24 +122,27 @@ type shrinker struct {
 	found *search.Outcome
 	own   int // number of faults of the function
 	best  attempt
+
+	repeated map[string][]string // see unroll
 }
 
 func (s *shrinker) passes(o *outcome) {
 	if s.r.live {
 		s.order()
-		s.situation()
+	}
+	s.situation()
+	if s.r.live {
 		s.few(o)
 		if len(s.best.plan.Faults) <= 1 {
 			s.smaller(o.script.sizes)
 		}
-	}
-	if !s.r.live {
-		s.situation()
-		s.clients(o)
+	} else {
+		s.oneSide(o)
 	}
 	s.called()
-	s.drawn()
+	s.fewer()
 	s.called()
+	s.milder()
 	if s.r.live {
 		s.smaller(o.script.sizes)
 	}
@@ -159,8 +172,9 @@ func (s *shrinker) candidate(a attempt) search.Attempt {
 	return c
 }
 
-// clients removes the faults of services from a run of Run without any. Otherwise it tries them without those of the brokers.
-func (s *shrinker) clients(o *outcome) {
+// oneSide tries the faults of Run that its failure names, and then those of only the services or only the brokers. It also drops the
+// faults that haven't struck.
+func (s *shrinker) oneSide(o *outcome) {
 	if o.Machines == 0 {
 		s.best.plan, _ = splitFaults(s.best.plan)
 		return
@@ -169,10 +183,10 @@ func (s *shrinker) clients(o *outcome) {
 	for i := range all {
 		all[i].fault = service.Among(all[i].fault, o.Machines)
 	}
-	ofClients := xslices.Filter(all, func(c choice) bool { return c.own > 0 || service.HitsService(c.fault) })
-	for _, keep := range append(slices.Collect(slices.Chunk(ofClients, 1)), ofClients, all) {
-		fails := s.try(s.only(keep...))
-		if fails {
+	named := xslices.Filter(all, func(c choice) bool { return c.rank == 0 })
+	side := xslices.Filter(all, func(c choice) bool { return c.own > 0 || service.HitsService(c.fault) != o.Durability.Lost })
+	for _, keep := range [][]choice{named, side, all} {
+		if len(keep) > 0 && s.try(s.only(keep...)) {
 			return
 		}
 	}
@@ -199,18 +213,35 @@ func (s *shrinker) called() {
 	}
 }
 
-// drawn removes and simplifies faults of the plan.
-func (s *shrinker) drawn() {
-	if len(s.best.plan.Faults) == 0 {
-		return
+func (s *shrinker) tryFaults(list faults.Schedule) bool {
+	a := s.best
+	a.plan.Faults = slices.Clone(list)
+	return s.try(a)
+}
+
+func (s *shrinker) fewer() { faults.Fewer(s.best.plan.Faults, s.tryFaults) }
+
+// milder takes only the steps that change what a report means: a milder action, a fault that outlasts no timeout, and round times.
+func (s *shrinker) milder() {
+	change := func(i int, f faults.Fault) bool {
+		return s.tryFaults(slices.Replace(slices.Clone(s.best.plan.Faults), i, i+1, f))
 	}
-	const repeated = 10 // a candidate that comes again costs no run
-	faults.Shrink(s.best.plan.Faults, repeated*min(s.Limit.Runs, math.MaxInt/repeated), func(f faults.Schedule) bool {
-		a := s.best
-		a.plan = s.best.plan.Clone()
-		a.plan.Faults = slices.Clone(f)
-		return s.try(a)
+	for i := range s.best.plan.Faults {
+		for f, ok := s.best.plan.Faults[i].MilderAction(); ok && change(i, f); {
+			f, ok = f.MilderAction()
+		}
+		if f := s.best.plan.Faults[i]; f.For > clock.Second {
+			f.For = clock.Second
+			change(i, f)
+		}
+	}
+	round := xslices.Map(s.best.plan.Faults, func(f faults.Fault) faults.Fault {
+		f.At -= f.At % clock.Instant(clock.Second)
+		return f
 	})
+	if faults.Schedule(round).String() != s.best.plan.Faults.String() {
+		s.tryFaults(round)
+	}
 }
 
 // singles removes faults one at a time, until none can be removed.
@@ -218,9 +249,7 @@ func (s *shrinker) singles() {
 	for removed := true; removed; {
 		before := len(s.best.plan.Faults) - len(s.best.skip)
 		for i := len(s.best.plan.Faults) - 1; i >= 0; i-- {
-			a := s.best
-			a.plan.Faults = slices.Delete(slices.Clone(a.plan.Faults), i, i+1)
-			s.try(a)
+			s.tryFaults(slices.Delete(slices.Clone(s.best.plan.Faults), i, i+1))
 		}
 		s.called()
 		removed = len(s.best.plan.Faults)-len(s.best.skip) < before

@@ -112,7 +112,7 @@ func (s *shrinker) choices(o *outcome) (all []choice) {
 		}
 	}
 	for _, e := range o.script.story {
-		if e.Own > 0 {
+		if e.Own > 0 && s.own > 0 {
 			all = append(all, choice{own: e.Own, rank: rank(e)})
 		}
 	}

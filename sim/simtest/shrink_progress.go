@@ -13,31 +13,14 @@ const progressEvery = 10 * time.Second
 
 // shrinkProgress shows that shrinking goes on. It writes to standard error, because go test holds back the log of a test.
 type shrinkProgress struct {
-	told         time.Time // zero before the first failure
-	runs, faults int       // only for rapid
+	told time.Time // zero before the first failure
 }
 
-func (p *shrinkProgress) begin() {
+func (p *shrinkProgress) tell(test, state string) {
 	if p.told.IsZero() {
 		p.told = time.Now()
-	}
-}
-
-func (p *shrinkProgress) tell(test string, runs, faults int) {
-	if time.Since(p.told) >= progressEvery {
+	} else if time.Since(p.told) >= progressEvery {
 		p.told = time.Now()
-		fmt.Fprintf(os.Stderr, "simtest: shrinking %s: %s left after %s\n", escape.Text(test), count(faults, "fault"), count(runs, "run"))
-	}
-}
-
-// afterCase counts a case of rapid, which shrinks from its first failure on.
-func (p *shrinkProgress) afterCase(test string, o *outcome) {
-	if o.key() != "" {
-		p.begin()
-		p.faults = len(o.struck())
-	}
-	if !p.told.IsZero() {
-		p.runs++
-		p.tell(test, p.runs, p.faults)
+		fmt.Fprintf(os.Stderr, "simtest: shrinking %s: %s\n", escape.Text(test), state)
 	}
 }

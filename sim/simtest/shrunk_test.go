@@ -46,7 +46,8 @@ func TestShrinkingSaysThatItHasReachedALimit(t *testing.T) {
 
 func shrinkRun(t *testing.T, r *runner, a attempt, o outcome) (attempt, shrinking) {
 	x, in := r.newExecutor(t), input{attempt: a}
-	return x.shrink(x.judged(in.planned(), &ran{in: in, outcome: o}))
+	small, _, how := x.shrink(x.judged(in.planned(), &ran{in: in, outcome: o}), x.repeatWhole)
+	return small, how
 }
 
 func TestAReplayHasThePace(t *testing.T) {

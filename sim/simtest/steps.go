@@ -1,145 +1,151 @@
 package simtest
 
 import (
+	"hash/maphash"
+	"math/bits"
 	"runtime"
 	"slices"
-	"strconv"
 
 	"trial/clock"
-	"trial/engine"
 	"trial/faults"
-	"trial/internal/service"
-	"trial/internal/service/rounds"
-	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )
 
-// A random fault seldom falls between two particular steps of a service, such as the transaction that checks for a duplicate and
-// the one that posts. Other faults of the seed then often keep the other instances from taking over. So some seeds of Run also
-// record the steps of a fault-free run, and repeat it with a single pause or kill in each gap between two steps, and with
-// a handover.
+// A step of a service is a poll, call, send or commit, and its call stack identifies it. A run records the injection points that the
+// services reach between their steps, so that a repeat can aim a fault at one of them; see aims.go.
 
-const (
-	handoverSeedEvery = 20 // of the seeds; it must be sampled, too
-	mostGaps          = 12 // for one such seed
-)
-
-// serviceStep is a call, send, commit or non-empty poll by an instance of a service.
-type serviceStep struct {
-	machine string
-	kind    faults.RequestKind
-	at      clock.Instant
-	site    callStack
+// gap is an injection point of a service, whenever and in whichever instance it is reached.
+type gap struct {
+	moment   faults.RequestFault
+	from, to uint64 // the latest step and, at a call, the one before it
+	inPoll   bool   // that step is a poll
+	after    aftermath
 }
 
-// callStack tells steps apart even if they go through the same helper function.
-type callStack [12]uintptr
+// aftermath is the latest fault before a gap. The code that starts a service also recovers it, but then finds other state.
+type aftermath struct {
+	action faults.Action
+	isOwn  bool // it hit this instance
+}
 
-// storesOffsets marks a call that commits offsets, or adds them to a transaction. Every run records those, for the audit of commits.
-const storesOffsets faults.RequestKind = "offsets"
+// visit is one occurrence of a gap, in the terms of a fault that waits for it.
+type visit struct {
+	machine string
+	at      clock.Instant // of the plan
+	skip    int           // the same moment came so often since then
+}
 
-// noteStep records that a service is about to take a step.
-func (c *Cluster) noteStep(kind faults.RequestKind) {
-	if c.thread == nil || kind != storesOffsets && (!c.recordsSteps || c.calmed > 0) {
+type visited struct {
+	gap
+	count  int
+	sample []visit
+}
+
+// stepLog has the gaps of a run, in the order of their first visits.
+type stepLog struct {
+	gaps  []*visited
+	index map[gap]*visited
+	// latest is the latest fault, unless the run has so many that none explains what follows.
+	latest    run.Struck
+	isCrowded bool
+	isCalm    bool     // the plan has no faults, but Calm waits as it would for an aimed one
+	pairs     []uint64 // hashes of each fault's action with the step at which it hit an instance
+}
+
+// trail is the part of a stepLog for one instance.
+type trail struct {
+	from, to uint64
+	inPoll   bool
+	recent   []reached // within the latest millisecond of the plan
+	// left is a gap after a step. If the next step follows at once, the gap before that one is the same.
+	left *reached
+}
+
+type reached struct {
+	gap
+	visit
+	now clock.Instant
+}
+
+var stepSeed = maphash.MakeSeed() // the hashes are only compared
+
+func (c *Cluster) watchSteps(a attempt) {
+	if !a.recordsSteps {
 		return
 	}
-	s := serviceStep{machine: c.thread.replica.name, kind: kind, at: c.now()}
-	runtime.Callers(2, s.site[:])
-	c.steps = append(c.steps, s)
+	c.steps = &stepLog{index: map[gap]*visited{}, isCrowded: len(a.plan.Faults) > fewFaults, isCalm: len(a.plan.Faults) == 0}
+	run.WatchMoments(c.stage, func(machine string, moment faults.RequestFault) { c.noteMoment(c.replicas[machine], moment) })
 }
 
-// faultsBetweenSteps returns a pause and a kill for each gap in the recorded steps. A gap is a pair of consecutive call sites. The
-// seed chooses which of its occurrences to hit, and which gaps if there are too many.
-func (c *Cluster) faultsBetweenSteps() (list []faults.Schedule) {
-	type gap struct {
-		from, to callStack
-		steps    []int // the index of each step that ends it
+// noteStep records that a service is about to take a step.
+func (c *Cluster) noteStep() {
+	if c.thread == nil || c.steps == nil {
+		return
 	}
-	var gaps []gap
-	latest := map[string]callStack{} // by machine
-	for i, s := range c.steps {
-		if s.kind == storesOffsets || s.kind == faults.FetchRequest {
-			continue
-		}
-		if from, ok := latest[s.machine]; ok {
-			g := xslices.FindOrAdd(&gaps, gap{from: from, to: s.site}, func(g *gap) bool { return g.from == from && g.to == s.site })
-			g.steps = append(g.steps, i)
-		}
-		latest[s.machine] = s.site
-	}
-	random := engine.NewStream(c.seed, "simtest/steps")
-	random.Shuffle(len(gaps), func(i, k int) { gaps[i], gaps[k] = gaps[k], gaps[i] })
-	for _, g := range gaps[:min(len(gaps), mostGaps)] {
-		i := g.steps[random.Pick((len(g.steps)+1)/2)] // some work must remain for the other instances
-		pause, kill := c.faultBefore(i), c.faultBefore(i)
-		pause.Action, pause.For = faults.Pause, c.beyondSession(c.steps[i].machine)
-		kill.Action, kill.For = faults.Kill, clock.Second
-		list = append(list, faults.Schedule{pause}, faults.Schedule{kill})
-	}
-	return list
+	var stack [12]uintptr // enough to tell steps apart that go through the same helper function
+	runtime.Callers(2, stack[:])
+	t := &c.thread.replica.trail
+	t.from, t.to, t.inPoll = t.to, maphash.Comparable(stepSeed, stack), false
 }
 
-func (c *Cluster) beyondSession(machine string) clock.Duration {
-	return service.BeyondSession(rounds.Survey(c.saw.Tap, "", []string{machine}).Timeouts)
-}
-
-// faultBefore returns the target, time and injection point of a fault just before a recorded step.
-func (c *Cluster) faultBefore(i int) faults.Fault {
-	s, origin := c.steps[i], c.clientFaults.origin
-	f := faults.Fault{At: clock.Instant(clock.Ms((s.at.Sub(origin) - 1).Ms())), Left: c.targetOf(s.machine), Request: faults.RequestFault{When: faults.Before, Kind: s.kind}}
-	if s.kind == faults.CallRequest { // several can share an instant, whereas a client batches such sends into one request
-		f.Request.Skip = xslices.Count(c.steps[:i], func(x serviceStep) bool {
-			return x.machine == s.machine && x.kind == s.kind && x.at >= origin.Add(clock.Duration(f.At))
-		})
+// noteMoment records that an instance is at an injection point.
+func (c *Cluster) noteMoment(r *replica, moment faults.RequestFault) {
+	log, t, now, origin := c.steps, &r.trail, c.now(), c.clientFaults.origin
+	if log == nil || c.stoppedFaults {
+		return
 	}
-	return f
-}
-
-// targetOf returns the last "service K" that means a machine.
-func (c *Cluster) targetOf(machine string) (targets []faults.Target) {
-	for k := range run.Machines(c.stage) {
-		target := faults.Target{Node: faults.Service, Of: strconv.Itoa(k + 1)}
-		if nodes, _ := c.stage.Resolve(target.String()); slices.Contains(nodes, machine) {
-			targets = []faults.Target{target}
-		}
+	x := reached{gap{moment: moment, to: t.to, inPoll: t.inPoll}, visit{machine: r.name, at: clock.Instant(clock.Ms(max(now.Sub(origin)-1, 0).Ms()))}, now}
+	if moment.Kind == faults.CallRequest { // a client sends its requests in the background, whatever its service did earlier
+		x.from = t.from
 	}
-	return targets
-}
-
-// failBetweenSteps follows the passing run of a seed. It returns the first run that fails without faults or with aimed ones, or nil.
-func (x *executor) failBetweenSteps(a search.Attempt, passed *ran, isOver func() bool) *ran {
-	in, hasSteps, mayStop := passed.in, passed.Services > 0, x.cfg.allows(service.Deployments)
-	if !in.aimsAtSteps || !hasSteps || passed.key() != "" || passed.differs != "" || !x.cfg.mayKill() && !mayStop || x.cfg.realBrokers() || !x.cfg.keepsDrawnFaults(in.plan) {
-		return nil
+	x.after = aftermath{log.latest.Fault.Action, slices.Contains(log.latest.Nodes, r.name)}
+	for len(t.recent) > 0 && t.recent[0].now < origin.Add(clock.Duration(x.at)) {
+		t.recent = t.recent[1:]
 	}
-	in.plan.Faults, in.twice, in.aims, in.repeatsFaults = nil, false, false, false
-	recording := in.attempt
-	recording.recordsSteps = true
-	calm := x.repeat(recording, "")
-	var list []faults.Schedule
-	if calm.key() != "" {
-		list = append(list, nil)
-	} else if len(calm.Repaired.Exits)+len(calm.Repaired.Outputs) == 0 {
-		x.passedWithoutFaults.Store(true)
-	}
-	if x.cfg.mayKill() {
-		list = append(list, calm.betweenSteps...)
-	}
-	if mayStop && in.handsOver {
-		list = append(list, calm.handovers...)
-	}
-	for _, in.plan.Faults = range list {
-		if isOver() {
+	for _, earlier := range slices.Backward(t.recent) {
+		if earlier.moment == moment && earlier.at == x.at {
+			x.skip += earlier.skip + 1
 			break
-		}
-		screened := in.attempt
-		screened.screened = true
-		if o := x.repeat(screened, ""); o.key() != "" {
-			failed := &ran{in: in}
-			x.execute(a, failed, nil)
-			return failed
+		} else if earlier.moment == moment {
+			x.skip++
 		}
 	}
-	return nil
+	t.recent = append(t.recent, x)
+	if t.left != nil && (t.left.now < now || moment.When == faults.After) {
+		log.add(*t.left)
+	}
+	if t.left = nil; moment.When == faults.After {
+		t.left = &x
+	} else {
+		log.add(x)
+	}
+}
+
+// add keeps the first 16 visits of a gap, and eight more each time that their number doubles.
+func (log *stepLog) add(x reached) {
+	g := log.index[x.gap]
+	if g == nil {
+		g = &visited{gap: x.gap}
+		log.index[x.gap], log.gaps = g, append(log.gaps, g)
+	}
+	if g.count++; g.count%(1<<max(bits.Len(uint(g.count))-4, 0)) == 0 {
+		g.sample = append(g.sample, x.visit)
+	}
+}
+
+// noteStrike records a fault that has begun.
+func (c *Cluster) noteStrike(f run.Struck) {
+	log := c.steps
+	if log == nil {
+		return
+	}
+	if !log.isCrowded {
+		log.latest = f
+	}
+	for _, node := range f.Nodes {
+		if r := c.replicas[node]; r != nil {
+			log.pairs = xslices.AppendNew(log.pairs, maphash.Comparable(stepSeed, gap{to: r.to, after: aftermath{action: f.Fault.Action}}))
+		}
+	}
 }

@@ -67,7 +67,11 @@ func aimedRun(t *testing.T, cfg Config, fn func(*Cluster)) *ran {
 	x.planRuns()
 	first := x.search.Seeds.Draw(0).Own.(input)
 	first.plan.Faults = nil
-	return ranOf(x.Run(x.ctx, first.planned()))
+	o := x.Run(x.ctx, first.planned())
+	if a, found := x.aimAfter(o); found {
+		o = x.Run(x.ctx, a)
+	}
+	return ranOf(o)
 }
 
 func TestOneSeedAimsBetweenTheStepsOfAService(t *testing.T) {
@@ -77,12 +81,12 @@ func TestOneSeedAimsBetweenTheStepsOfAService(t *testing.T) {
 	}{
 		"check, then post":      {checkThen(postBlindly), "pause", "was duplicated"},
 		"the post checks again": {checkThen(idempotent), "", ""},
-		"a rare branch":         {rareTwoSteps, "kill", "was lost"},
+		"a rare branch":         {rareTwoSteps, "before call", "was lost"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := aimedRun(t, ledgerConfig, twoLedgers(row.handle))
 			says(t, got.outcome, row.want)
-			if list := got.in.plan.Faults; row.fault != "" && (len(list) != 1 || string(list[0].Action) != row.fault) {
+			if list := got.in.plan.Faults; row.fault != "" && (len(list) != 1 || !strings.Contains(list[0].String(), row.fault)) {
 				t.Errorf("faults:\n%v", list)
 			}
 		})

@@ -159,7 +159,7 @@ func (r *runner) mayStore(in input, isWanted bool) bool {
 
 // isStorable reports whether a failure becomes a regression case: it must also repeat.
 func (r *runner) isStorable(in input, o *outcome) bool {
-	return r.mayStore(in, r.cfg.isWanted(o)) && r.fuzzed == "" && r.repeats() && !o.endsTest() && !strings.HasPrefix(o.key(), misuseKey)
+	return r.mayStore(in, r.cfg.isWanted(o)) && r.repeats() && !o.endsTest() && !strings.HasPrefix(o.key(), misuseKey)
 }
 
 // store saves the attempt of an outcome as a regression case, and returns its file or "".

@@ -85,7 +85,8 @@ func (x *executor) tellRun(judged *search.Outcome) {
 	x.accepted = xslices.Union(x.accepted, judged.Met.IDs())
 	x.tiny = xslices.Union(x.tiny, o.TinyDurations)
 	x.showAccepted(in, judged.Met)
-	switch {
+	switch x.told = run; {
+	case o.skipped && x.drawn != nil: // rapid draws another case
 	case in.err != nil:
 		t.Error(escape.Text(in.err.Error()))
 	case judged.Result == search.Interrupted:
@@ -100,8 +101,7 @@ func (x *executor) tellRun(judged *search.Outcome) {
 	case run.differs != "":
 		t.Error(escape.Text(run.differs + "\n" + run.clockNotes() + "replay: " + x.replayLine(in)))
 		if o.key() != "" && x.live {
-			unshrunk := shrinking{runs: -1}
-			x.report(t, in, x.rerunForReport(t, in, o, unshrunk), o, unshrunk)
+			x.report(t, in, x.rerunForReport(t, in, nil, o), o, shrinking{runs: -1})
 		}
 	case o.skipped:
 		x.showRun(in, o, overview.Unchecked)
@@ -144,7 +144,9 @@ func (x *executor) tellPass(judged *search.Outcome) {
 	if len(judged.Met.Accepted) > 0 {
 		state = overview.Known
 	}
-	t.Log(o.passText())
+	if x.drawn == nil { // rapid has its own log
+		t.Log(o.passText())
+	}
 	x.passed(t, in.attempt, o)
 	x.showRun(in, o, state)
 	x.repairs.add(in.name, o.Repaired)
@@ -172,14 +174,30 @@ func (x *executor) failed(judged *search.Outcome) {
 	}
 	isStorable := x.isStorable(in, o)
 	defer x.announce(t, &in, o)()
-	how := x.shrinkFirst(&in, judged)
-	small := x.rerunForReport(t, in, o, how)
+	small, how := x.shrinkFirst(&in, judged, func(a attempt) outcome { return x.runForReport(t, input{attempt: a}) })
+	small = x.rerunForReport(t, in, small, o)
 	if isInterrupted := how.runs < 0 || how.runs > 0 && small == o; isStorable && !(isInterrupted && in.stored != "") {
 		in.stored = x.store(t, in.attempt, small)
 	}
-	x.report(t, in, small, o, how)
+	if x.failure = (&foundFailure{in, small, o, how}); x.drawn == nil { // rapid first shrinks the draws
+		x.reportFailure()
+	}
 	if !x.search.KeepGoing {
 		x.search.Offers = append(x.search.Offers, x.search.OffersOf(judged, x.judged(judged.Attempt, &ran{in: in, outcome: *small}))...)
+	}
+}
+
+// foundFailure is a failure after shrinking. was is its run before that.
+type foundFailure struct {
+	in         input
+	small, was *outcome
+	how        shrinking
+}
+
+func (x *executor) reportFailure() {
+	x.t.Helper()
+	if f := x.failure; f != nil {
+		x.report(x.t, f.in, f.small, f.was, f.how)
 	}
 }
 

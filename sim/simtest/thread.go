@@ -41,7 +41,7 @@ var errHalted = errors.New("a service has ended the run")
 
 func (c *Cluster) newThread(r *replica, host *run.Process) *thread {
 	t := &thread{c: c, replica: r, host: host, began: c.Now()}
-	c.threads = append(c.threads, t)
+	c.threads, r.from, r.to = append(c.threads, t), 0, 0
 	t.start(func() {
 		err := r.service.main(&Process{t})
 		t.request = func() { t.exit(err) }
@@ -162,9 +162,10 @@ const mostQuickSteps = 1000
 func (t *thread) atEffect(when faults.Moment) {
 	t.c.checkGoroutine()
 	if when == faults.Before {
-		t.c.noteStep(faults.CallRequest)
+		t.c.noteStep()
 	}
 	moment := faults.RequestFault{When: when, Kind: faults.CallRequest}
+	t.c.noteMoment(t.replica, moment)
 	if t.quickSteps++; t.dead || t.quickSteps > mostQuickSteps || run.AwaitsAt(t.c.stage, t.replica.name, moment) {
 		t.quickSteps = 0
 		t.outside(func() { run.Reached(t.c.stage, t.replica.name, moment) })

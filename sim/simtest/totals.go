@@ -38,19 +38,19 @@ type totals struct {
 	accepted   []string       // the ids of the entries that were needed
 	offers     baseline.List
 	warnings   []warning
-	warned     []string             // the lines that were printed
-	cases      map[string][]outcome // see runOrRecall
-	examined   []string             // the kinds of survivors, once for each examined run, and the subjects of their shortfalls
-	blamed     sync.Map             // see blameVariables
-	clockCalls sync.Map             // see findRealClock
+	warned     []string    // the lines that were printed
+	calls      []*caseCall // of gen.Run
+	examined   []string    // the kinds of survivors, once for each examined run, and the subjects of their shortfalls
+	blamed     sync.Map    // see blameVariables
+	clockCalls sync.Map    // see findRealClock
 	references keptReferences
 	shown      overview.Evidence
 	repairs    repairTotals
 	ignored    ignoredInput
 	durability durabilityTotals
-	progress   shrinkProgress // of rapid
-	tiny       []string       // seen.TinyDurations of all runs
-	toldTiny   bool           // a report has named them
+	progress   shrinkProgress
+	tiny       []string // seen.TinyDurations of all runs
+	toldTiny   bool     // a report has named them
 }
 
 // weakPasses counts the runs that have passed without testing what the function asks for.

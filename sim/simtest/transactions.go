@@ -8,7 +8,6 @@ import (
 
 	"trial/checks/history"
 	"trial/client"
-	"trial/faults"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
@@ -145,7 +144,8 @@ func (t *TransactionalProducer) SendTo(topic string, partition int, key, value s
 func (t *TransactionalProducer) SendOffsets(of *GroupConsumer) *Operation {
 	defer t.p.c.own()()
 	t.p.c.script.call(t.p.c, "%s sends the offsets of %s", t.name(), of.g.Name())
-	t.p.c.noteStep(storesOffsets)
+	t.p.c.noteStep()
+	t.p.c.noteCommit()
 	a, err := t.t.SendOffsets(of.g)
 	t.use("SendOffsets", err)
 	return t.p.c.operation(a)
@@ -157,7 +157,8 @@ func (t *TransactionalProducer) SendOffsets(of *GroupConsumer) *Operation {
 func (t *TransactionalProducer) SendOffsetsUnfenced(of *GroupConsumer) *Operation {
 	defer t.p.c.own()()
 	t.p.c.script.call(t.p.c, "%s sends the offsets of %s without its generation", t.name(), of.g.Name())
-	t.p.c.noteStep(storesOffsets)
+	t.p.c.noteStep()
+	t.p.c.noteCommit()
 	a, err := run.SendOffsetsUnfenced(t.t, of.g)
 	t.use("SendOffsetsUnfenced", err)
 	return t.p.c.operation(a)
@@ -175,7 +176,7 @@ func (t *TransactionalProducer) Abort() *Operation { return t.end("Abort", false
 func (t *TransactionalProducer) end(call string, commit bool) *Operation {
 	defer t.p.c.own()()
 	t.p.c.script.call(t.p.c, "%s: %s", t.name(), call)
-	t.p.c.noteStep(faults.CommitRequest)
+	t.p.c.noteStep()
 	a, err := t.t.End(commit)
 	if errors.Is(err, client.ErrNoTransaction) && t.latest.broken() != nil {
 		failed := *t.latest.broken()

@@ -91,9 +91,8 @@ func (x *executor) tellWanted(judged *search.Outcome) {
 	isRandom := len(in.plan.Faults) > 0 && len(in.round) == 0 && x.cfg.Plan == nil && x.cfg.Engine == nil && x.cfg.scenarios == nil
 	if isRandom && judged.Result == search.Fail && x.isStorable(in, o) {
 		small := in
-		x.shrinkFirst(&small, judged)
-		if again := x.repeat(small.attempt, ""); x.cfg.isWanted(&again) {
-			in, o = small, &again
+		if again, _ := x.shrinkFirst(&small, judged, x.repeatWhole); again != nil && x.cfg.isWanted(again) {
+			in, o = small, again
 		}
 		if len(in.plan.Faults) > 0 {
 			in.stored = x.store(t, in.attempt, o)

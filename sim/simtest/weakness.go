@@ -132,10 +132,9 @@ func (x *executor) tellFinding(t testing.TB, judged *search.Outcome) {
 	t.Helper()
 	in, o := ranOf(judged).in, &ranOf(judged).outcome
 	isFirst := !slices.ContainsFunc(x.warnings, warning.isFinding)
-	if isFirst && x.cfg.Strict && !in.final && x.fuzzed == "" && x.cfg.ShrinkRuns > 0 && x.repeats() {
-		small, _ := x.shrink(judged)
-		if again := x.repeat(small, ""); again.key() == o.key() {
-			in.attempt, o = small, &again
+	if isFirst && x.cfg.Strict && !in.final && x.cfg.ShrinkRuns > 0 && x.repeats() {
+		if small, again, _ := x.shrink(judged, x.repeatWhole); again != nil && again.key() == o.key() {
+			in.attempt, o = small, again
 		}
 	}
 	w := warningOfFinding(in.name, o, x.replayLine(in))

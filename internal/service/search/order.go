@@ -24,7 +24,13 @@ func (s *Search) each(ctx context.Context, attempts []Attempt, add func(*Outcome
 		var o *Outcome
 		run := func() {
 			o = await()
-			add(o)
+			next := s.after(ctx, o)
+			if next == nil || !isLast(next) { // a report that ends the search has only its failure
+				add(o)
+			}
+			if next != nil {
+				add(next)
+			}
 		}
 		s.Observer.Frame(attempts[i], run)
 		if o == nil && s.Jobs > 1 { // it has begun, and its failure must not get lost
@@ -39,8 +45,24 @@ func (s *Search) each(ctx context.Context, attempts []Attempt, add func(*Outcome
 		if ended == i {
 			ended++
 		}
+		if s.Then != nil && s.hasFailed() {
+			break
+		}
 	}
 	return ended
+}
+
+// after returns the failure that Plan.Then has found after a run, or nil.
+func (s *Search) after(ctx context.Context, o *Outcome) *Outcome {
+	if s.Then == nil || o.Result != Pass {
+		return nil
+	}
+	if a, found := s.Then(o); found {
+		if next := s.Confirmed(ctx, a); next.Result == Fail || next.Result == Fatal {
+			return next
+		}
+	}
+	return nil
 }
 
 // inOrder calls work for 0 to n-1, and yields the functions that wait for the outcomes. It ends with the first one for which isLast

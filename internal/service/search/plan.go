@@ -59,6 +59,8 @@ type Plan struct {
 	Selection service.Selection
 	Shard     service.Shard
 	Seeds     Seeds
+	// Then, unless it is nil, gets each run that has passed, in their order. It may return a run that it expects to fail.
+	Then func(passed *Outcome) (Attempt, bool)
 	// For is how long the search goes on after its situations. Corpus is the folder in which it keeps rounds, or "". History is the
 	// most random rounds of a run there.
 	For     time.Duration

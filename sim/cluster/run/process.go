@@ -48,6 +48,9 @@ func StartMachine(s *Stage, name string, start func(*Process) Code) error {
 // Machines returns the nodes that the target "service K" can mean.
 func Machines(s *Stage) []string { return s.targets().Services() }
 
+// Clients returns those and all other client nodes.
+func Clients(s *Stage) []string { return s.targets().Clients() }
+
 // EndMachines closes the clients of all machines of services, which do not start again.
 func EndMachines(s *Stage) {
 	s.machinesEnded = true

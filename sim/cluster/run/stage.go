@@ -41,8 +41,9 @@ type Stage struct {
 	unready       PartitionScan // see Ready
 	isrs          isrAnswers
 
-	calls   map[string][]Calls // by guest
-	starter *Process           // see Process.Starts
+	calls    map[string][]Calls                // by guest
+	starter  *Process                          // see Process.Starts
+	onMoment func(string, faults.RequestFault) // see WatchMoments; may be nil
 }
 
 var errFinished = errors.New("the run has finished")

@@ -30,6 +30,9 @@ func TapClients(s *Stage) {
 	}
 }
 
+// WatchMoments calls f at each injection point in the requests of a Process, except before a fetch. It adds no event to the run.
+func WatchMoments(s *Stage, f func(machine string, moment faults.RequestFault)) { s.onMoment = f }
+
 func hasMoments(role workload.Role) bool { return role == workload.Producer || world.IsWorker(role) }
 
 // tappedHost is the host of one process of a client, as its program sees it.
@@ -86,18 +89,25 @@ func (t *tappedHost) Send(id engine.ConnID, b *engine.Buf) {
 
 // before returns the moment before a request, and whether a fault waits for it.
 func (t *tappedHost) before(id engine.ConnID, frame []byte) (moment faults.RequestFault, awaited bool) {
-	if i := t.index(id); i >= 0 && kmsg.Key(binary.BigEndian.Uint16(frame)) == kmsg.OffsetCommit {
+	key := kmsg.Key(binary.BigEndian.Uint16(frame))
+	if i := t.index(id); i >= 0 && key == kmsg.OffsetCommit {
 		t.conns[i].repeats, t.committed = t.committed == t.node.Processed, t.node.Processed
 		if t.conns[i].repeats {
 			return moment, false
 		}
 	}
-	if !AwaitsMoment(t.s, t.node.Name) {
+	isWatched := t.isWatched() && key != kmsg.Fetch
+	if !isWatched && !AwaitsMoment(t.s, t.node.Name) {
 		return moment, false
 	}
 	moment = faults.RequestFault{When: faults.Before, Kind: faults.RequestKind(wiretap.StepOf(frame))}
+	if isWatched && moment.Kind != "" {
+		t.s.onMoment(t.node.Name, moment)
+	}
 	return moment, moment.Kind != "" && AwaitsAt(t.s, t.node.Name, moment)
 }
+
+func (t *tappedHost) isWatched() bool { return t.s.onMoment != nil && t.node.Service }
 
 func (t *tappedHost) send(id engine.ConnID, b *engine.Buf) {
 	if i := t.index(id); i >= 0 {
@@ -130,6 +140,9 @@ func (c *tappedConn) Frame(id engine.ConnID, b *engine.Buf) {
 	t := c.t
 	step := t.s.run.tap.Received(wiretap.Time(t.s.Now()), c.number, bytes.Clone(b.B))
 	if step != "" && (step != wiretap.Commit || !c.repeats) {
+		if t.isWatched() {
+			t.s.onMoment(t.node.Name, faults.RequestFault{When: faults.After, Kind: faults.RequestKind(step)})
+		}
 		t.s.run.Soon(func() { AfterResponse(t.s, t.node.Name, string(step)) })
 	}
 	c.ConnHandler.Frame(id, b)

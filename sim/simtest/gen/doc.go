@@ -1,5 +1,5 @@
-// Package gen runs Trial tests under rapid (pgregory.net/rapid), which generates the seeds and faults, shrinks failures
-// and saves them for replay. [Run] turns a simtest.Run or simtest.Live test function into a property:
+// Package gen runs Trial tests under rapid (pgregory.net/rapid), which chooses the seeds, and shrinks and saves your own
+// draws. [Run] turns a simtest.Run or simtest.Live test function into a property:
 //
 //	func TestBilling(t *testing.T) {
 //		rapid.Check(t, func(t *rapid.T) { gen.Run(t, cfg, billing) })

@@ -1,12 +1,16 @@
 package gen
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
+	"io"
 	"log"
 	"os"
+	"reflect"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 
@@ -28,7 +32,7 @@ func init() {
 type place struct {
 	Check   int // the call of rapid.Check, counted from 1
 	Start   start
-	Earlier []int // for each earlier call of Run in the case: how many words it has drawn in another process
+	Earlier []int // for each earlier call of Run in the case: how many words it has drawn
 }
 
 // progress follows the cases of one test.
@@ -38,7 +42,8 @@ type progress struct {
 	search    *recording // the stream of the latest search
 	searches  int
 	shrinking bool
-	installed *recording // the stream of the wanted case, in the process of a run
+	runs      []property.Exact // of the present case so far
+	installed *recording       // the stream of the wanted case, in the process of a run
 }
 
 var tests sync.Map // from testing.TB to *progress
@@ -59,16 +64,23 @@ func newCase(t *rapid.T) (c property.Case, ended func(property.Outcome)) {
 		test.Cleanup(func() { tests.Delete(test) })
 	}
 	p := stored.(*progress)
-	c.Mark = s.mark
 	ok := p.enter(t, s)
+	c.Call, c.Repeats, c.HasDraws = [2]int{p.Check, len(p.Earlier)}, p.shrinking, s.DataLen+len(s.Data) > 0
+	c.Begin = func() func(any) property.Ending { return begin(t, test, s.fork(), nil) }
 	if ok {
 		c.Draws, _ = json.Marshal(p.place) // it has only numbers
 	}
-	if ok && s.words == nil {
+	switch runs := decodeRuns(p.Start.Words); {
+	case ok && s.words == nil:
+		c.Seed = p.Start.Random.beforeWarmUp().B + uint64(len(p.Earlier))<<32
 		c.Replay = fmt.Sprint("-rapid.seed=", p.Start.Random.beforeWarmUp().B)
+	case len(runs) > len(p.Earlier):
+		c.Exact = &runs[len(p.Earlier)]
+	default:
+		c.IsStored = s.words != nil && !p.shrinking
 	}
-	if ok && s.words != nil && p.Start.Words != nil {
-		c.Before, c.Ahead = fmt.Sprint(p.Check, p.Earlier, p.Start.Words[:len(p.Start.Words)-len(*s.words)]), s.ahead
+	if s.words != nil {
+		c.Before, c.Ahead = fmt.Sprint(p.Earlier, p.Start.Words[:len(p.Start.Words)-len(*s.words)]), s.ahead
 	}
 	var skipped int
 	if name, draws := property.Wanted(); name == test.Name() && draws != nil {
@@ -76,11 +88,14 @@ func newCase(t *rapid.T) (c property.Case, ended func(property.Outcome)) {
 	}
 	return c, func(o property.Outcome) {
 		drawn := recording{Data: make([]uint64, skipped)}
-		if o.Remote {
+		if o.Ran {
 			drawn = drawnIn(o, s)
 		}
 		s.take(drawn)
-		p.Earlier = append(p.Earlier, len(drawn.Data))
+		p.Earlier, p.runs = append(p.Earlier, len(drawn.Data)), append(p.runs, o.Exact)
+		if s.random != nil && s.Persist {
+			p.keep(t, test)
+		}
 	}
 }
 
@@ -109,7 +124,7 @@ func (p *progress) enter(t *rapid.T, s stream) (ok bool) {
 		p.Check = p.searches + 1
 	}
 	p.Start, ok = s.start()
-	p.inCase, p.Earlier = ok, nil
+	p.inCase, p.Earlier, p.runs = ok, nil, nil
 	t.Cleanup(func() { p.inCase = false })
 	return ok
 }
@@ -128,27 +143,40 @@ func (p *progress) approach(t *rapid.T, c *property.Case, draws []byte) (skipped
 	case !isCase:
 		t.SkipNow()
 	case len(p.Earlier) < len(want.Earlier):
-		c.Precedes = true
 		return want.Earlier[len(p.Earlier)]
 	default:
 		c.Wanted = true
-		c.Begin = func() {
-			install(t, test, start{Words: s.ahead()}).Persist = true
-			*property.Field[*log.Logger](t, "rawLog") = log.New(os.Stdout, "", 0)
-		}
-		c.End = func(panicked any) property.Ending { return ending(t, panicked) }
+		c.Begin = func() func(any) property.Ending { return begin(t, test, start{Words: s.ahead()}, os.Stdout) }
 	}
 	return 0
 }
 
-func ending(t *rapid.T, panicked any) (e property.Ending) {
-	e.Draws, _ = json.Marshal(streamOf(t).recording)
-	e.Words = streamOf(t).Data
-	e.Skipped = isOfRapid(panicked) && !t.Failed()
-	if t.Failed() {
-		e.Failure = property.Private(t, "failed").String()
+// begin gives t a stream and a log for one run, and returns the function that restores t. So a case can have any number of runs,
+// in any process. The log is returned at the end, unless there is a writer for it.
+func begin(t *rapid.T, test *testing.T, from start, out io.Writer) (end func(panicked any) property.Ending) {
+	var logged strings.Builder
+	stream, failed := property.Private(t, "s"), property.Private(t, "failed")
+	outer, hadFailed := reflect.ValueOf(stream.Interface()), failed.String()
+	restoreLog := logTo(t, cmp.Or[io.Writer](out, &logged))
+	failed.SetString("")
+	inner := install(t, test, from)
+	inner.Persist = true
+	return func(panicked any) property.Ending {
+		e := property.Ending{Words: inner.Data, Failure: failed.String(), Output: logged.String()}
+		e.Draws, _ = json.Marshal(inner.recording)
+		e.Skipped = isOfRapid(panicked) && !t.Failed()
+		stream.Set(outer)
+		failed.SetString(hadFailed)
+		restoreLog()
+		return e
 	}
-	return e
+}
+
+func logTo(t *rapid.T, w io.Writer) (restore func()) {
+	logger := property.Field[*log.Logger](t, "rawLog") // it takes precedence over the test's log
+	was := *logger
+	*logger = log.New(w, "", 0)
+	return func() { *logger = was }
 }
 
 // testOf returns the test for which rapid runs a case.

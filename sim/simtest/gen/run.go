@@ -1,7 +1,9 @@
 package gen
 
 import (
+	"cmp"
 	"fmt"
+	"io"
 	"reflect"
 	"time"
 
@@ -18,49 +20,53 @@ import (
 //
 //	rapid.Check(t, func(t *rapid.T) { gen.Run(t, cfg, payments) })
 //
-// rapid draws the seed, and up to eight faults of the kind selected by Config.Faults. It draws no disk faults, and
-// Config.Situations is ignored. The function may draw its own values from t. rapid shrinks all draws together, and
-// saves a failure in testdata/rapid. A run without any records is skipped, unless Config.Idle is set.
+// rapid chooses a seed, which has the faults and aimed repeats that it has in simtest.Run, and adds up to eight faults.
+// Config.Situations is ignored. The function may draw its own values from t, and gets the same ones in each run of a
+// case. Trial shrinks the faults of a failure and saves a regression case. rapid then shrinks your draws, and saves them
+// with those faults in testdata/rapid. A run without any records is skipped, unless Config.Idle is set.
 //
-// A Live function runs in a child process, which repeats the draws through rapid's private fields. If your rapid
-// version lacks those fields, the test fails and says so. Draw only in the test function's goroutine. rapid.MakeFuzz
+// Trial repeats the draws through rapid's private fields. If your rapid version lacks those, a case has only one run,
+// and a Live function, which runs in a child process, fails the test. Draw only in the test function's goroutine. rapid.MakeFuzz
 // doesn't work with -fuzz there. Shrinking a drawn number takes about a hundred runs, so for Live functions
 // -rapid.shrinktime defaults to two minutes.
 func Run[F simtest.Function | simtest.LiveFunction](t *rapid.T, cfg simtest.Config, fn F) {
 	t.Helper()
-	draw := func(from service.Choices) faults.Schedule {
+	c, ended := newCase(t)
+	c.Test.Helper()
+	c.Config, c.Function = cfg, fn
+	c.Seed = cmp.Or(c.Seed, uint64(drawQuietly(t, c, rapid.Uint16(), "seed")))
+	c.Faults = func(from service.Choices) faults.Schedule {
 		if from.Len() == 0 {
 			return nil
 		}
 		list := rapid.Map(rapid.SliceOfN(choice(from), 0, service.MostChosen), func(list []faults.Fault) readable { return list })
-		return faults.Schedule(list.Draw(t, "faults")).Sorted()
+		return faults.Schedule(drawQuietly(t, c, list, "faults")).Sorted()
 	}
-	c, ended := newCase(t)
-	// Each attempt to shrink a seed is another run, so a few bits save time.
-	c.Config, c.Function, c.Seed, c.Faults = cfg, fn, uint64(rapid.Uint16().Draw(t, "seed")), draw
 	o, err := property.Run(c)
 	ended(o)
-	ofRapid := isOfRapid(o.Panic)
-	if err == nil && (ofRapid && t.Failed() || !ofRapid && !o.Empty && o.Failed) {
-		announce(t, c, o)
+	if o.Output != "" {
+		t.Log(o.Output)
 	}
 	switch {
 	case err != nil:
 		t.Fatal(err)
-	case ofRapid && t.Failed():
-		t.Log(o.Faults)
-		panic(o.Panic)
-	case ofRapid: // a skipped run needs a line of its own, because rapid tells failures apart by their stacks
+	case isOfRapid(o.Panic):
+		t.Log(o.Text)
 		panic(o.Panic)
 	case o.Empty:
 		t.Skip(o.Text)
 	case o.Failed:
-		if o.Output != "" {
-			t.Log(o.Output)
-		}
 		t.Fatal(o.Text)
 	}
 	t.Log(o.Text)
+}
+
+// drawQuietly logs a draw only if it selects the run that Trial reports. Fail files have these draws before the user's.
+func drawQuietly[V any](t *rapid.T, c property.Case, g *rapid.Generator[V], label string) V {
+	if c.Begin != nil && !c.IsStored {
+		defer logTo(t, io.Discard)()
+	}
+	return g.Draw(t, label)
 }
 
 func isOfRapid(panicked any) bool {

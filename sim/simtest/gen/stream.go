@@ -15,7 +15,7 @@ import (
 	"trial/sim/simtest/internal/property"
 )
 
-// rapid has no way to repeat a case in another process. So this file reads and writes its stream of random bits. The types have the
+// rapid has no way to repeat the draws of a case. So this file reads and writes its stream of random bits. The types have the
 // layout of rapid's own, which streamOf checks.
 
 type recording struct {
@@ -152,7 +152,7 @@ func (s stream) ahead() []uint64 {
 	return words
 }
 
-// take records the words that another process has drawn, so that rapid shrinks and stores them.
+// take records the words that a run has drawn, so that rapid shrinks and stores them.
 func (s stream) take(drawn recording) {
 	if s.words != nil {
 		*s.words = (*s.words)[len(drawn.Data):]
@@ -171,13 +171,11 @@ func (s stream) take(drawn recording) {
 	s.Data = append(s.Data, drawn.Data...)
 }
 
-// mark returns a function that lets the following draws come again.
-func (s stream) mark() (rewind func()) {
-	recorded := *s.recording // rapid must not see the draws twice
+// fork returns a stream for a function in this process. It has no limit of words.
+func (s stream) fork() start {
 	if s.words != nil {
-		words := *s.words
-		return func() { *s.words, *s.recording = words, recorded }
+		return start{Words: *s.words}
 	}
-	g := *s.random
-	return func() { *s.random, *s.recording = g, recorded }
+	source := rand.NewPCG(s.random.A, s.random.D)
+	return start{Random: generator{source.Uint64(), source.Uint64(), source.Uint64(), source.Uint64()}}
 }

@@ -12,37 +12,47 @@ import (
 	"trial/internal/service"
 )
 
-// Case is one run of a property.
+// Case is one call of gen.Run.
 type Case struct {
 	Config   any // a simtest.Config
 	Function any // a simtest.Function or LiveFunction
 	Seed     uint64
 	Faults   func(service.Choices) faults.Schedule
 	Test     testing.TB
-	Rapid    any // the *rapid.T
+	Rapid    any    // the *rapid.T
+	Call     [2]int // which check of the test, and which call in a case of that check
 
-	// Draws and Flags let another process reach this case. Draws is nil if none can.
-	Draws []byte
-	Flags []string
+	HasDraws bool   // before this call
+	Repeats  bool   // rapid is shrinking a failure
+	Exact    *Exact // the run that a fail file names, or nil
+	IsStored bool   // without such a name
+
+	// Draws and Flags let another process reach this case. Draws is nil if none can. In that process, Wanted marks this call.
+	Draws  []byte
+	Flags  []string
+	Wanted bool
 	// Replay is the flag of go test that draws this case first. It is "" if the case is stored or shrunk.
 	Replay string
 	// Before stands for the draws before the call, and Ahead has the words for those of the function. Both are for shrinking.
 	Before string
 	Ahead  func() []uint64
 
-	// In that process, Wanted marks this call, and Precedes the earlier calls of its case.
-	Wanted, Precedes bool
-	// Begin and End enclose the run there. End gets the panic of the function, or nil.
-	Begin func()
-	End   func(panicked any) Ending
-	// Mark, unless it is nil, returns a function that lets the following draws come again.
-	Mark func() (rewind func())
+	// Begin precedes each run in this process, and end gets the panic of its function, or nil. If Begin is nil, the function draws
+	// from rapid itself, and can run only once.
+	Begin func() (end func(panicked any) Ending)
+}
+
+// Exact selects a run as SIM_SEED and SIM_SHRUNK do.
+type Exact struct {
+	Seed   uint64
+	Faults string
 }
 
 // Ending is what a function has done with its rapid.T.
 type Ending struct {
 	Draws   []byte
 	Words   []uint64 // of these
+	Output  string
 	Failure string
 	Skipped bool
 }
@@ -50,13 +60,13 @@ type Ending struct {
 // Outcome is the result of a Case.
 type Outcome struct {
 	Failed bool
-	Text   string // the report of the failure, or the line of a pass
-	Faults string // the part of that report which lists the faults
-	Output string // of a failed run. It is no part of Text, which rapid requires to repeat exactly
+	Text   string // the failure, or the line of a pass
+	Output string // it is no part of Text, which rapid requires to repeat exactly
 	Empty  bool   // the run has no records, or was skipped
-	Panic  any    // of the function or of a service; rapid ends a run with one
-	Remote bool   // the function has run in another process
-	Draws  []byte // of its Ending; nil if that process has crashed
+	Panic  any    // of a function without Case.Begin; rapid ends a run with one
+	Ran    bool   // with a stream of its own
+	Draws  []byte // of its Ending; nil if its process has crashed
+	Exact  Exact
 }
 
 // Package simtest sets these.

@@ -1,0 +1,172 @@
+package simtest
+
+import (
+	"slices"
+
+	"trial/engine"
+	"trial/faults"
+	"trial/internal/service/search"
+)
+
+// aimer chooses the repeats of one test. It gets the runs in their order, so the number of jobs doesn't change its choices.
+type aimer struct {
+	list      []*knownAim
+	index     map[[2]aimKey]*knownAim // by the key of an aim and, at a new step, the class of the fault before it
+	tries     map[aimKey]int          // by aim.class
+	calmSteps map[uint64]bool         // those of a run without faults
+	random    *engine.Stream
+
+	seed       input // the latest one
+	seedEvents int64
+	needsCalm  bool  // the next repeat has no faults
+	credit     int64 // the events that repeats may still take
+	runs       int
+	latest     aimKey // the class of the latest repeat
+}
+
+type knownAim struct {
+	aim
+	base  *attempt // the run with the fewest faults that has reached it; nil if that can't be repeated
+	tries int      // with that base
+}
+
+// share returns the work of the repeats that the seed with an index pays for, in percent of its own. It is about 100 over the default
+// seeds, and then falls, because few aims are new by then.
+func share(index int) int64 { return int64(8 + 600/(index+2)) }
+
+// After firstSeeds, or all of a shorter test, leastAims must have been tried if there are so many gaps, whatever they cost.
+const firstSeeds, leastAims = 20, 24
+
+// add takes the aims of a run that has passed. It replaces a base that has been tried, which varies the seed and the earlier faults.
+func (e *aimer) add(base attempt, cause aimKey, found []aim) {
+	calm := base
+	calm.plan.Faults, calm.repeatsFaults = nil, false
+	for _, a := range found {
+		from := &base
+		if a.gap == (gap{}) {
+			from = &calm
+		}
+		if len(from.plan.Faults) == 0 {
+			e.calmSteps[a.from], e.calmSteps[a.to] = true, true
+		}
+		key := [2]aimKey{a.aimKey}
+		if e.isAtNewStep(a) { // such code depends on what the fault has left behind
+			key[1] = cause
+		}
+		k := e.index[key]
+		if k == nil {
+			k = &knownAim{}
+			e.index[key], e.list = k, append(e.list, k)
+		}
+		if k.base == nil || len(from.plan.Faults) < len(k.base.plan.Faults)+min(k.tries, 1) {
+			*k = knownAim{aim: a, base: from}
+		}
+	}
+}
+
+func (e *aimer) isAtNewStep(a aim) bool {
+	return a.class.from != 0 && !e.calmSteps[a.class.from] || a.class.to != 0 && !e.calmSteps[a.class.to]
+}
+
+// addSeed takes a seed's run, and a share of its work.
+func (e *aimer) addSeed(in input, o *outcome, share int64) {
+	if !in.hasRepeats {
+		return
+	} else if e.index == nil {
+		e.index, e.tries, e.calmSteps = map[[2]aimKey]*knownAim{}, map[aimKey]int{}, map[uint64]bool{}
+		e.random = engine.NewStream(in.plan.Seed, "simtest/aims")
+	}
+	hasDraws := in.hasDraws || len(o.Words) > 0
+	for _, k := range e.list {
+		if hasDraws { // rapid has drawn other values for the earlier runs
+			k.base = nil
+		}
+	}
+	e.seed, e.seedEvents, e.credit = in, o.result.Events, e.credit+o.result.Events*share/100
+	e.needsCalm = o.Services > 0 && (e.needsCalm || hasDraws || e.runs == 0 || in.index%100 == 0)
+	e.add(in.attempt, aimKey{}, o.aims)
+}
+
+// cost is least for the aim to try next: one of a class that hasn't been tried, at a step that only faults bring about. An aim of a
+// known class follows after other faults, or at another visit.
+func (e *aimer) cost(k *knownAim) int {
+	cost, earlier := 3*(k.rank*(1+e.tries[k.class])+k.tries), len(k.base.plan.Faults)
+	switch {
+	case earlier > fewFaults: // such a run takes longer, and so does shrinking it
+		return cost + 5
+	case e.isAtNewStep(k.aim) && k.what == string(faults.Kill):
+		return 3*(k.rank+k.tries) + 3*(earlier-1) - 1 + e.tries[k.class]/3
+	case earlier > 0 && !k.after.isOwn:
+		cost += 2
+	}
+	return cost + earlier
+}
+
+// next returns a repeat, if the seeds have paid for one.
+func (e *aimer) next() (in input, ok bool) {
+	var best []*knownAim
+	for _, k := range e.list {
+		switch {
+		case k.base == nil:
+		case best == nil || e.cost(k) < e.cost(best[0]):
+			best = append(best[:0], k)
+		case e.cost(k) == e.cost(best[0]):
+			best = append(best, k)
+		}
+	}
+	isDue := e.seed.isLast && e.runs < leastAims && slices.ContainsFunc(best, func(k *knownAim) bool {
+		return k.rank == 1 && k.class.gap != gap{} && e.tries[k.class] == 0
+	})
+	in = input{name: e.seed.name, attempt: e.seed.attempt}
+	switch {
+	case e.needsCalm && (e.runs == 0 || e.credit >= 3*e.seedEvents): // some must remain for faults
+		e.needsCalm, in.plan.Faults, in.repeatsFaults = false, nil, false
+	case e.needsCalm, best == nil, e.credit <= 0 && !isDue:
+		return in, false
+	default:
+		k := best[e.random.Pick(len(best))]
+		k.tries++
+		e.tries[k.class]++
+		e.latest = k.class
+		in.attempt = *k.base
+		in.plan.Faults = slices.Concat(in.plan.Faults, k.draw(e.random)).Sorted()
+	}
+	in.aims, in.recordsSteps = false, true
+	return in, true
+}
+
+// addRepeat takes the result of next.
+func (e *aimer) addRepeat(in input, o *outcome) {
+	e.runs, e.credit = e.runs+1, e.credit-max(o.result.Events, e.seedEvents/10) // a skipped run has no result
+	if o.key() == "" && in.recordsSteps {
+		e.add(in.attempt, e.latest, o.aims)
+	}
+}
+
+// mayAim reports whether the random faults of a plan may be replaced by aimed ones.
+func (r *runner) mayAim(a attempt) bool {
+	return !r.live && r.cfg.Faults != NoFaults && r.cfg.scenarios == nil && !r.cfg.realBrokers() && r.cfg.keepsDrawnFaults(a.plan)
+}
+
+// aimAfter implements search.Plan.Then. It makes the repeats that a seed has paid for, and returns the first one that fails.
+func (x *executor) aimAfter(passed *search.Outcome) (failed search.Attempt, ok bool) {
+	seed := ranOf(passed)
+	x.aimer.addSeed(seed.in, &seed.outcome, share(seed.in.index))
+	for seed.in.hasRepeats && x.ctx.Err() == nil {
+		in, more := x.aimer.next()
+		if !more {
+			break
+		}
+		a := x.inputFor(in.planned()).attempt
+		a.screened, a.hasty = !x.cfg.testsBrokers(), x.mayScreen()
+		o := x.repeat(a, "")
+		if x.aimer.addRepeat(in, &o); o.key() != "" {
+			in.recordsSteps = false
+			return in.planned(), true
+		}
+		if len(a.plan.Faults)+len(o.Repaired.Exits)+len(o.Repaired.Outputs)+len(o.Met.Accepted) == 0 && !o.skipped {
+			x.passedWithoutFaults = true
+		}
+	}
+	return failed, false
+}

@@ -1,0 +1,74 @@
+package simtest
+
+import (
+	"cmp"
+	"time"
+
+	"trial/clock"
+	"trial/faults"
+	"trial/internal/service"
+	"trial/internal/service/search"
+	"trial/sim/cluster/plan"
+)
+
+// rapid and the fuzzer only choose seeds, and add faults to them. Their runs are searched, shrunk and saved like those of Run.
+
+func (c Config) choices(p *plan.Plan) service.Choices { return service.ChoicesOf(p, c.Faults.kind()) }
+
+// guided returns the config for rapid and the fuzzer. Their faults replace the situations.
+func (c Config) guided() Config {
+	c.Parallel = false // they choose one run at a time
+	if c.Situations != "" {
+		c.Faults, c.Situations = cmp.Or(c.Faults, Everywhere), ""
+	}
+	return c
+}
+
+// momentWait is long enough for a real client to join its group, and to commit by itself.
+const momentWait = 20 * clock.Second
+
+// chosen returns the input of a seed with some more faults. A stored choice first runs with only those, because the seed's faults
+// change with each release, and may hide the failure for which it was stored.
+func (x *executor) chosen(seed uint64, choose func(service.Choices) faults.Schedule, isStored bool) (list []input) {
+	var added faults.Schedule
+	build := func(setFaults func(*plan.Plan)) input {
+		p, err := x.cfg.planWith(seed, setFaults)
+		return input{attempt: x.attemptOf(p), name: plan.SeedString(seed), err: err}
+	}
+	whole := build(func(p *plan.Plan) {
+		added = choose(x.cfg.choices(p))
+		for i := range added {
+			if f := &added[i]; x.live && f.Request.When != "" { // in Live times count from the start of the cluster, and a wait has a limit
+				f.At, f.Request.Within = max(f.At, clock.Instant(formingFor+time.Second)), momentWait
+			}
+		}
+		if x.cfg.drawServiceFaults(p); x.cfg.Plan == nil { // see keepsDrawnFaults
+			p.Faults = append(p.Faults, added...)
+		}
+	})
+	if isStored {
+		list = append(list, build(func(p *plan.Plan) { p.Faults = added.Sorted() }))
+	}
+	x.choices++
+	whole = x.asSeed(whole, x.choices-1)
+	whole.isLast = x.choices == firstSeeds
+	return append(list, whole)
+}
+
+// tryKept begins the search with the regression cases, or with the run of a replay line.
+func (x *executor) tryKept() {
+	x.t.Helper()
+	s := x.search
+	x.planReplayOrKept()
+	x.drive(func() { s.Run(x.ctx) })
+	s.Calm, s.Kept, s.MayKill = nil, nil, x.live && x.repeats() && x.cfg.mayKill()
+}
+
+// tryChosen continues the search with some inputs.
+func (x *executor) tryChosen(list []input) {
+	x.t.Helper()
+	if s := x.search; !s.Replays {
+		s.Seeds = search.Seeds{Count: len(list), Draw: func(i int) search.Attempt { return list[i].planned() }}
+	}
+	x.drive(func() { x.search.Run(x.ctx) })
+}
