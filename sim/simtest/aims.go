@@ -97,7 +97,7 @@ const longPartition = 75 * clock.Second
 func (c *Cluster) partitions() (list []aim) {
 	var sends []clock.Instant
 	for _, p := range c.producers {
-		for _, share := range []int{16, 8, 4, 2} {
+		for _, share := range []int{32, 16, 8, 4} {
 			if len(p.sent) > 0 && c.mayStrikeAt(clock.Instant(p.sent[len(p.sent)/share].at)) {
 				sends = append(sends, clock.Instant(clock.Ms(p.sent[len(p.sent)/share].at.Milliseconds())))
 			}

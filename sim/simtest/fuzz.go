@@ -40,8 +40,9 @@ func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
 	if r.cfg.realBrokers() {
 		f.Fatal("Config.Engine: the fuzzer gives a run ten seconds, which is too short for real brokers; use simtest.Run")
 	}
+	r.seeds = selectSeeds(f, r.cfg)
 	for i := range r.cfg.Seeds {
-		f.Add(gotest.Hash(fmt.Sprint(f.Name(), i)), []byte{})
+		f.Add(r.seeds.Seed(i), []byte{})
 	}
 	if runDir != "" {
 		f.Fuzz(func(t *testing.T, _ uint64, _ []byte) { r.asChild(t) })
@@ -50,7 +51,6 @@ func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
 	defer r.reportTo(f)()
 	defer lessgc.Borrow()()
 	r.prepare(f)
-	r.seeds = selectSeeds(f, r.cfg)
 	x, corpus := r.newExecutor(f), gotest.ReadCorpus(f)
 	startsWorkers := gotest.PrepareFuzzer(f)
 	if gotest.IsFuzzWorker() {
@@ -104,7 +104,7 @@ func (x *executor) fuzzInTest(t *testing.T, seed uint64, choices []byte) {
 }
 
 // fuzzWorker runs the inputs of one process of the fuzzer. The fuzzer takes an input that needs ten seconds for a deadlock, so each
-// input makes one run, and repeats take the place of later inputs. The fuzzer's own process shrinks failures.
+// input makes one run unless that fails, and repeats take the place of later inputs. The fuzzer's own process shrinks failures.
 type fuzzWorker struct {
 	*executor
 	corpus   gotest.Corpus
@@ -144,9 +144,13 @@ func (w *fuzzWorker) fuzz(t *testing.T, seed uint64, choices []byte) {
 	if w.procs != nil {
 		w.procs.deadline = time.Now().Add(fuzzerPatience)
 	}
-	in.screened = !in.twice && w.mayScreen()
-	o := w.once(t, in.attempt)
-	in.screened = false
+	quick := in.attempt
+	quick.screened = !in.twice && w.mayScreen()
+	quick.hasty = quick.screened && !w.live
+	o := w.once(t, quick)
+	if o.Screened && (o.key() != "" || o.CutShort > 0) && !o.endsTest() { // the fuzzer may end before the next input
+		o = w.once(t, in.attempt)
+	}
 	leave := func(suffix string) { gotest.Leave(t, in.text(escape.Text(o.fails[0].text)), suffix) }
 	switch key := o.key(); {
 	case key == clientLock || o.skipped:
@@ -221,6 +225,7 @@ func (x *executor) repeatLeft(f *testing.F, name string, hasFailed bool) {
 	quick.hasty = hasFailed && !r.live // the worker has waited in full
 	o := r.once(f, quick)
 	r.nameUnsimulated(f, a, &o)
+	in.repeatsFaults = len(o.script.repeated) > 0
 	if r.isFinding(a, &o, func(control attempt) outcome { return r.once(f, control) }) {
 		x.tellFinding(f, x.judged(in.planned(), &ran{in: in, outcome: o}))
 	} else if o.key() != "" {

@@ -14,6 +14,7 @@ import (
 	"trial/internal/escape"
 	"trial/internal/lessgc"
 	"trial/internal/service/coverage"
+	"trial/internal/service/search"
 	"trial/sim/internal/gotest"
 	"trial/sim/simtest/internal/property"
 )
@@ -49,6 +50,9 @@ func runnerOf(c *property.Case) *runner {
 				}
 			}
 			r.checkCases(c.Test, time.Since(begun))
+			for _, call := range r.calls {
+				call.noteGaps()
+			}
 			r.newExecutor(c.Test).conclude()
 		})
 	}
@@ -73,9 +77,10 @@ const mostEmptyCases = 100
 // caseCall is what a call of gen.Run keeps from one case to the next.
 type caseCall struct {
 	*executor
-	key    [2]int
-	latest attempt              // its latest run, which rapid repeats if the case fails
-	known  map[string][]outcome // by property.Case.Before; rapid's shrinker often draws the same values again
+	key      [2]int
+	hasDraws bool                 // in some case
+	latest   attempt              // its latest run, which rapid repeats if the case fails
+	known    map[string][]outcome // by property.Case.Before; rapid's shrinker often draws the same values again
 }
 
 func (r *runner) callOf(c *property.Case) *caseCall {
@@ -138,7 +143,7 @@ func runCase(c property.Case) (property.Outcome, error) {
 	if f := call.failure; f != nil && o.key() == f.was.key() {
 		out.Failed = true
 		out.Text, _, _ = strings.Cut(escape.Text(o.printed(0).String()), "\n") // the report follows rapid's
-	} else if out.Empty = o.skipped || o.finding || o.key() == "" && o.lacksRecords(); o.key() == "" {
+	} else if out.Empty = o.skipped || o.key() == "" && o.lacksRecords(); o.key() == "" {
 		o.output = nil
 		out.Text = o.passText()
 	}
@@ -156,14 +161,10 @@ func (call *caseCall) try(t *testing.T, list []input) outcome {
 		x.inline = true
 		x.tryKept()
 	}
-	if isFirst && !x.drawn.HasDraws && len(x.told.Words) == 0 { // a regression case may need other draws
-		for _, gap := range x.search.Facts().Shortfalls {
-			x.leaveOut(t, gap.Subject, gap.Text)
-		}
-	}
 	if !isFirst || !x.search.Replays {
 		x.tryChosen(list)
 	}
+	call.hasDraws = call.hasDraws || x.drawn.HasDraws || len(x.told.Words) > 0
 	switch f := x.failure; {
 	case f != nil:
 		t.ArtifactDir() // its own cleanup must come later
@@ -180,6 +181,17 @@ func (call *caseCall) try(t *testing.T, list []input) outcome {
 		x.emptyCases++
 	}
 	return x.told.outcome
+}
+
+// noteGaps passes on the coverage gaps of the search.
+func (call *caseCall) noteGaps() {
+	call.t.Helper()
+	for _, gap := range call.search.Facts().Shortfalls {
+		needsOtherDraws := gap.Code == search.UntestedCase && call.hasDraws
+		if !needsOtherDraws && !call.t.Failed() {
+			call.leaveOut(call.t, gap.Subject, gap.Text)
+		}
+	}
 }
 
 // again repeats the latest run with the draws of the present case.
@@ -200,10 +212,11 @@ func (call *caseCall) again() outcome {
 		}
 	}
 	var o outcome
-	if call.repeats() {
-		o = call.repeat(call.latest, f.was.key())
+	if a := call.latest; call.repeats() {
+		a.screened = call.showsScreened(f.was)
+		o = call.repeat(a, f.was.key())
 	} else {
-		o = call.once(c.Test, call.latest)
+		o = call.once(c.Test, a)
 	}
 	if mayRecall && o.Draws != nil && !o.skipped {
 		call.known[c.Before] = append(call.known[c.Before], o)

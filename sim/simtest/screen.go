@@ -36,6 +36,11 @@ func (r *runner) needsAllRules(o *outcome) bool {
 	return true
 }
 
+// showsScreened reports whether screened runs can reproduce a failure.
+func (r *runner) showsScreened(o *outcome) bool {
+	return !r.cfg.testsBrokers() && !o.BreaksRule && len(o.Weaknesses) == 0
+}
+
 // isSampled reports whether the seed with an index has all rules, and is repeated to check determinism. These checks find nearly all
 // that they can at their first tries.
 func isSampled(i int) bool { return i == 10 || i%50 == 0 }

@@ -40,7 +40,7 @@ func (x *executor) shrinkFirst(in *input, found *search.Outcome, rerun func(atte
 func (x *executor) shrink(found *search.Outcome, rerun func(attempt) outcome) (attempt, *outcome, shrinking) {
 	run := ranOf(found)
 	start := run.in.attempt
-	start.hasty, start.screened = run.WaitedInVain || run.CutShort > 0, !x.cfg.testsBrokers() && !run.BreaksRule && len(run.Weaknesses) == 0
+	start.hasty, start.screened = run.WaitedInVain || run.CutShort > 0, x.showsScreened(&run.outcome)
 	for {
 		small, how := x.shrinkFrom(found, start)
 		if small.hasty, small.screened = false, false; how.runs < 0 {

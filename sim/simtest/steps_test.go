@@ -3,6 +3,8 @@ package simtest
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -91,4 +93,111 @@ func TestOneSeedAimsBetweenTheStepsOfAService(t *testing.T) {
 			}
 		})
 	}
+}
+
+// firstOfDefault returns the first failure of the default seeds, without their random faults.
+func firstOfDefault(t *testing.T, cfg Config, fn func(*Cluster)) *ran {
+	x := newRunner(t.Name(), cfg, fn).newExecutor(t)
+	x.seeds.Count = x.cfg.Seeds
+	x.planRuns()
+	for i := range x.seeds.Count {
+		in := x.search.Seeds.Draw(i).Own.(input)
+		in.plan.Faults = nil
+		if a, found := x.aimAfter(x.Run(x.ctx, in.planned())); found {
+			return ranOf(x.Run(x.ctx, a))
+		}
+	}
+	t.Fatal("no repeat failed")
+	return nil
+}
+
+func sendSlowly(c *Cluster, shop *Producer, n int) Records {
+	shop.SendEvery(time.Second/2, n, "orders", func(i int) (key, value string) { return "", fmt.Sprint(i) })
+	c.Await(shop.Settled())
+	c.Calm()
+	return c.Acked("orders")
+}
+
+func TestASecondFaultIsAimedAtRecoveryCode(t *testing.T) {
+	got := firstOfDefault(t, Config{Topics: orders, Brokers: 1, Faults: Crashes, Limit: 2 * time.Minute}, func(c *Cluster) {
+		paid, inbox := c.Effects("paid"), map[string]bool{}
+		c.Service("pay", 1, func(p *Process) error {
+			for _, id := range slices.Sorted(maps.Keys(inbox)) {
+				delete(inbox, id) // too early
+				paid.Add(id)
+			}
+			for in := p.GroupConsumer("pay", "orders", Earliest, ManualCommit); ; {
+				batch := in.Poll(time.Second)
+				for _, r := range batch {
+					inbox[r.Value] = true
+				}
+				in.Commit()
+				for _, r := range batch {
+					paid.Add(r.Value)
+					delete(inbox, r.Value)
+				}
+			}
+		})
+		paid.AtLeastOnce(sendSlowly(c, c.Producer("shop"), 20))
+	})
+	if list := got.in.plan.Faults; got.Broken == "" || len(list) != 2 {
+		t.Errorf("%v with\n%v", got.fails, list)
+	}
+}
+
+func TestAPauseIsAimedAfterAPoll(t *testing.T) {
+	cfg := Config{Topics: []Topic{{Name: "orders", Partitions: 2}, {Name: "bills"}}, Brokers: 1, Faults: Crashes}
+	got := firstOfDefault(t, cfg, func(c *Cluster) {
+		c.Service("billing", 2, func(p *Process) error {
+			in, out := p.GroupConsumer("billing", "orders", Earliest, ManualCommit, NewProtocol), p.TransactionalProducer(p.Name())
+			for {
+				if batch := in.Poll(time.Second); len(batch) > 0 {
+					out.Begin()
+					for _, r := range batch {
+						out.Send("bills", "", r.Value)
+					}
+					out.SendOffsetsUnfenced(in)
+					if err := out.Commit().Err(); err != nil {
+						return err
+					}
+				}
+			}
+		})
+		acked := sendSlowly(c, c.Producer("shop"), 30)
+		c.Topic("bills", Value).Once(acked)
+	})
+	says(t, got.outcome, "duplicated")
+}
+
+func TestALongPartitionShowsAStaleRead(t *testing.T) {
+	got := firstOfDefault(t, Config{Topics: []Topic{{Name: "orders"}}, Faults: Everywhere}, func(c *Cluster) {
+		shop, part := c.Producer("shop"), TopicPartition{Topic: "orders"}
+		c.Service("status", 1, func(p *Process) error {
+			for in := p.Consumer(); !c.Holds(shop.Settled()); p.Sleep(time.Second) {
+				acked := len(shop.AckedRecords())
+				if ends, err := in.EndOffsets(part); err == nil && ends[part] < int64(acked) {
+					c.Fatalf("a stale read")
+				}
+			}
+			return nil
+		})
+		sendSlowly(c, shop, 100)
+	})
+	says(t, got.outcome, "a stale read")
+}
+
+func TestCalmEndsAlthoughAServiceKeepsSending(t *testing.T) {
+	r := newRunner(t.Name(), Config{Topics: orders, Brokers: 1, Faults: Everywhere}, func(c *Cluster) {
+		c.Service("ticker", 1, func(p *Process) error {
+			for out := p.Producer(); c.Now() < time.Hour; p.Sleep(time.Second) {
+				out.Send("orders", "", "tick")
+			}
+			return nil
+		})
+		c.Calm()
+		c.Check(c.Now() < 20*time.Minute, "the faults went on")
+	})
+	in := r.inputOf(1)
+	must(t, in.applyShrunk(repeatLine+"; 20s kill service 1 for 20s"))
+	says(t, r.run(in.attempt, nil, ""), "")
 }

@@ -38,6 +38,9 @@ func (s *Search) kept() []Kept { return ofShard(s.Shard, s.Kept) }
 
 func (s *Search) named() []string { return ofShard(s.Shard, s.Selection.Names()) }
 
+// UntestedCase is the code of the coverage gap for a kept failure whose faults no longer strike.
+const UntestedCase = "regression-case-untested"
+
 // tryKept tries the kept failures. A pass is incomplete if one of them cannot occur.
 func (s *Search) tryKept() {
 	for _, k := range s.kept() {
@@ -57,7 +60,7 @@ func (s *Search) tryKept() {
 			why = "can no longer be triggered, because " + r.whyMissed()
 		}
 		if name := cmp.Or(k.Situation, k.String()); why != "" {
-			s.leaveOut("regression-case-untested", "kept failure "+name, "regression case %q %s", name, why)
+			s.leaveOut(UntestedCase, "kept failure "+name, "regression case %q %s", name, why)
 		}
 		if !s.interrupted {
 			s.keptDone++

@@ -79,7 +79,7 @@ func TestRapidFindsAMistake(t *testing.T) {
 		t.Parallel()
 		detect.Resume(t)
 		user := usertest.Temp(t)
-		user.Again(t, envCase+"=wrong").Match(t, `\[rapid\] failed after .*charges.AtMostOnce: .*draw faults: \s+\S+ +\w+ `)
+		user.Again(t, envCase+"=wrong").Match(t, `\[rapid\] failed after .*charges.AtMostOnce: .*kept: `)
 		user.Again(t, envCase+"=draws").Match(t, `\[rapid\] failed after \d+ tests: 3 is too large`)
 		return
 	}

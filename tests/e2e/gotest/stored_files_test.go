@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path/filepath"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -99,4 +100,22 @@ func failAfterARestart(c *simtest.LiveCluster) {
 	})
 	time.Sleep(20 * time.Second)
 	c.Check(starts.Load() <= 2, "a replica has restarted")
+}
+
+// The byte 7 has always meant one graceful shutdown of an instance. The seed's own faults must not come on top of it at first.
+func FuzzAStoredInputRunsWithItsFaults(f *testing.F) {
+	if os.Getenv(envCase) != "" {
+		simtest.Fuzz(f, simtest.Config{Topics: []simtest.Topic{{Name: "orders"}}, Faults: simtest.Everywhere, Seeds: 1}, func(c *simtest.Cluster) {
+			c.Check(c.Seed() != 42 || len(c.Stage().Plan().Faults) > 0, "no fault of a broker")
+			chargeOrders(c, false)
+		})
+		return
+	}
+	u := user{f, f.TempDir()}
+	dir := filepath.Join(u.dir, "testdata", "fuzz", f.Name())
+	usertest.Must(f, os.MkdirAll(dir, 0o777))
+	usertest.Must(f, os.WriteFile(filepath.Join(dir, "old"), []byte("go test fuzz v1\nuint64(42)\n[]byte(\"\\a\")\n"), 0o666))
+	r := usertest.Folder{Dir: u.dir}.Again(f, envCase+"=right")
+	usertest.Result{Output: r.Progress}.Match(f, `/old failed: [^\n]*no fault of a broker.*SIM_SHRUNK='3s stop service 1 for 0.1s'`)
+	f.Fuzz(func(*testing.T, bool) {}) // package testing requires the call
 }

@@ -11,9 +11,11 @@ import (
 
 	"pgregory.net/rapid"
 
+	"trial/internal/escape"
 	"trial/internal/report/overview"
 	"trial/internal/service/baseline"
 	"trial/internal/service/coverage"
+	"trial/internal/testkit/trytest"
 	"trial/sim/simtest"
 	"trial/sim/simtest/gen"
 	"trial/tests/internal/sketches"
@@ -130,7 +132,34 @@ func TestAnInterruptLosesNoFailureOfRapid(t *testing.T) {
 	}
 	u := user{t, t.TempDir()}
 	u.interrupt(`-rapid.seed=\d+`)
-	u.run("wrong", `failed after 0 tests: [^\n]*charges.AtMostOnce.*unshrunk.fail`)
+	u.run("wrong", `failed after 0 tests: [^\n]*charges.AtMostOnce.*shrunk from.*kept: `)
+}
+
+// Trial shrinks the faults and rapid the draws. Each of the saved files, and the replay command, is enough to fail again.
+func TestRapidSavesItsFaults(t *testing.T) {
+	if words := os.Getenv(envCase); words != "" {
+		cfg, body := usersTest()
+		rapid.Check(t, func(t *rapid.T) {
+			gen.Run(t, cfg, func(c *simtest.Cluster) {
+				if !strings.Contains(words, "draws") || rapid.IntRange(0, 9).Draw(t, "n") > 2 {
+					body(c)
+				}
+			})
+		})
+		return
+	}
+	const failure = `failed after 0 tests: [^\n]*charges.AtMostOnce.*`
+	for remove, words := range map[string]string{"simtest": "wrong draws", "rapid": "wrong"} {
+		u := user{t, t.TempDir()}
+		m := u.run(words, `failed after.*\n +1 fault .*kept: .*replay: (SIM_SEED=\S+) SIM_SHRUNK='(.*?)' go test [^\n]* -rapid.seed=(\d+)`, "RAPID_SEED=1")
+		usertest.Must(t, os.RemoveAll(filepath.Join(u.dir, "testdata", remove)))
+		if remove == "simtest" {
+			u.run(words, failure+`draw n: 3\n.*SIM_SHRUNK='`+regexp.QuoteMeta(m[2]), "RAPID_CHECKS=1")
+			continue
+		}
+		u.run(words, failure+`SIM_SHRUNK='[^;\n]* payments-\d`, "RAPID_CHECKS=1")
+		user{t, t.TempDir()}.run(words, failure+regexp.QuoteMeta(m[2]), m[1], "SIM_SHRUNK="+m[2], "RAPID_SEED="+m[3])
+	}
 }
 
 // interrupt requires that a test which ends while it shrinks has printed its failure, and a replay command with a pattern.
@@ -213,12 +242,23 @@ func TestFreshSeeds(t *testing.T) {
 	u.run("calm", `SIM_RUNS="soon"`+usertest.EndsRed, "SIM_RUNS=soon")
 }
 
-func FuzzFirstInputsFindAMistake(f *testing.F) {
-	if os.Getenv(envCase) != "" {
+func FuzzSeedsFindAMistake(f *testing.F) {
+	if words := os.Getenv(envCase); words != "" {
 		cfg, body := usersTest()
+		if words == "late" { // the built-in input passes
+			first := simtest.Seeds(f, 1)[0]
+			cfg.Seeds, body = 1, func(c *simtest.Cluster) { sketches.Mistakes[1].Test(sketches.Variant{Wrong: c.Seed() != first}, c) }
+		}
 		simtest.Fuzz(f, cfg, body)
 		return
 	}
-	user{f, f.TempDir()}.run("wrong", `\n +stored_test.go:\d+: [^\n]*charges.AtMostOnce: .*\n +1 fault .*replay: go test [^\n]*/\^seed#\d+\$'`)
+	user{f, f.TempDir()}.run("wrong", `\n +stored_test.go:\d+: [^\n]*charges.AtMostOnce: .*kept: .*replay: SIM_SEED=`)
+	// The input that the fuzzer saves fails by itself, even if an aimed repeat has run in its place.
+	dir := usertest.Folder{Dir: f.TempDir(), Env: []string{envCase + "=late"}}
+	run := escape.ShellWord(trytest.Must(os.Executable())) + " -test.run ^" + f.Name()
+	fuzz := " -test.fuzz ^" + f.Name() + " -test.fuzztime 500x -test.parallel 1 -test.fuzzcachedir cache"
+	found := dir.Run(f, run+"/none"+fuzz).Match(f, `Failing input written to testdata/fuzz/\w+/(\w+).*SIM_SHRUNK='(.*?)'`)
+	usertest.Must(f, os.RemoveAll(filepath.Join(dir.Dir, "testdata", "simtest")))
+	dir.Run(f, run+"/"+found[1]).Match(f, `charges.AtMostOnce: .*SIM_SHRUNK='`+regexp.QuoteMeta(found[2]))
 	f.Fuzz(func(*testing.T, bool) {}) // package testing requires the call
 }

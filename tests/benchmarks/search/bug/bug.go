@@ -8,7 +8,7 @@ type Bug struct {
 	Name    string // in lower case, with hyphens
 	Source  string // the public report or the example that it follows
 	Ordered bool   // it needs two or three faults in a certain order
-	// Witness lists faults that show the bug, in the syntax of SIM_FAULTS. The search never gets them.
+	// Witness lists faults that show the bug, in the syntax of SIM_SHRUNK. The search never gets them.
 	Witness string
 	Test    func(fixed bool) (simtest.Config, func(*simtest.Cluster))
 }
