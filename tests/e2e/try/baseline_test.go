@@ -17,12 +17,12 @@ func TestOneCommandAcceptsThePresentMistakesAndNoNewOne(t *testing.T) {
 	t.Chdir(t.TempDir())
 	try := func(flag, service string, want int, patterns ...string) {
 		t.Helper()
-		code, output := trials.JSON(t, slices.Concat([]string{"try", flag, "--in=orders", "--calls=/charge", "--shrink-runs=0",
+		code, output := trials.JSON(t, slices.Concat([]string{"try", flag, "--in=orders", "--calls=/charge", "--shrink-runs=0", prompt,
 			"--situations=app: endpoint responds with 429,app: endpoint responds with 500", "--", trials.App(t), testapp.Service}, strings.Fields(service))...)
 		trytest.ExpectJSON(t, code, output, want, patterns...)
 	}
 	const service = "call checks-status ignores-429"
-	code, stdout, stderr := trials.Simrun(t, slices.Concat([]string{"try", "--keep-going", "--in=orders", "--calls=/charge",
+	code, stdout, stderr := trials.Simrun(t, slices.Concat([]string{"try", "--keep-going", "--in=orders", "--calls=/charge", prompt,
 		"--situations=app: endpoint responds with 429,app: no such thing", "--", trials.App(t), testapp.Service}, strings.Fields(service))...)
 	trytest.Expect(t, code, stdout+stderr, 2, `--situations: .*"app: no such thing"`)
 	try("--keep-going", service, cli.ExitFail, "verdict: fail, keptGoing: true")

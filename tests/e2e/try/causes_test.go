@@ -13,7 +13,7 @@ func TestARerunWithoutTheKillShowsAnEarlyCommit(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	const faults = "brief: 1s cut app-1 | endpoint for 9s; 7s kill app-1 for 1s"
-	code, output := trials.Service(t, "--calls,/charge,--replicas,1,--shrink-runs,0,--faults,"+faults, "commit-first call")
+	code, output := trials.Service(t, prompt+",--calls,/charge,--replicas,1,--shrink-runs,0,--faults,"+faults, "commit-first call")
 	trytest.ExpectJSON(t, code, output, cli.ExitFail,
 		"broken: {code: commit-before-work, events: [{kind: consumed, proves: true}, {kind: committed, proves: true}, {kind: fault}]}")
 }

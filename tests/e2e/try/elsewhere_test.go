@@ -20,7 +20,7 @@ func TestTryReplaysAFailureFromAnotherProcessorByItsSituation(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	dir := t.TempDir()
-	code, output := trials.Service(t, "--out,invoices,--artifacts,"+dir, "commit-first")
+	code, output := trials.Service(t, prompt+",--out,invoices,--artifacts,"+dir, "commit-first")
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, foundBy("app: kill after commit"))
 	record := readRecord(dir + "/run.json")
 	origin := record.object("origin")
@@ -41,7 +41,7 @@ func TestTryReplaysAFailureFromAnotherProcessorByItsSituation(t *testing.T) {
 	} {
 		record["faults"], origin["architecture"], origin["kind"], origin["faults"] = c.given, "s390x", c.kind, c.found
 		trytest.Must(0, os.WriteFile(dir+"/run.json", trytest.Must(json.Marshal(record)), 0o666))
-		code, output = trials.Service(t, "--out,invoices,--recorded,"+dir+"/run.json,--faults,"+c.given, "commit-first")
+		code, output = trials.Service(t, prompt+",--out,invoices,--recorded,"+dir+"/run.json,--faults,"+c.given, "commit-first")
 		trytest.ExpectJSON(t, code, output, c.code, c.want, "recordedOn: s390x")
 	}
 }
@@ -69,7 +69,7 @@ func TestAReplayTravelsToOtherCheckouts(t *testing.T) {
 		return code, stderr + stdout
 	}
 	first := checkout("a", "commit-first")
-	code, output := try(first, []string{"LANG=C"}, "--in=orders", "--out=invoices", "--situations=app: kill after commit", "--", "sh", first+"/run.sh")
+	code, output := try(first, []string{"LANG=C"}, "--in=orders", "--out=invoices", prompt, "--situations=app: kill after commit", "--", "sh", first+"/run.sh")
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, lostOrder)
 	recorded := "--recorded=" + first + "/simrun-try/run.json"
 

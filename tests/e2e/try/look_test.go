@@ -127,7 +127,7 @@ func TestWhyFindsTheFaultThatLostARecord(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	why := func(faults string) (int, string) {
-		code, stdout, stderr := trials.Simrun(t, "why", "--futures", "2", "--in", "orders", "--out", "invoices", "--seed", "1", "--faults", faults,
+		code, stdout, stderr := trials.Simrun(t, "why", prompt, "--futures", "2", "--in", "orders", "--out", "invoices", "--seed", "1", "--faults", faults,
 			"--", trials.App(t), testapp.Service, "commit-first")
 		return code, stdout + stderr
 	}

@@ -38,7 +38,7 @@ func TestASearchWithATimeKeepsItsCorpus(t *testing.T) {
 func TestAServiceThatCannotRunWithAnAgentIsTriedWithout(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
-	code, output := trials.Service(t, "--out,invoices,--faults,brief: 1s kill app-1 after commit for 1s", "shy commit-first")
+	code, output := trials.Service(t, prompt+",--out,invoices,--faults,brief: 1s kill app-1 after commit for 1s", "shy commit-first")
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, lostOrder, "remarks: [{code: not-instrumented, text: '~--code off'}], replay: '~ --code off '")
 }
 

@@ -15,7 +15,7 @@ func TestASavedRunSuppliesItsCommandLine(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	dir := t.TempDir()
-	code, out, _ := trials.Simrun(t, "try", "-v", "--in", "orders", "--out", "invoices", "-e", "A=x-1,y", "-e", "B=2", "--artifacts", dir, "--shrink-runs", "0", "--", trials.App(t), testapp.Service, "commit-first")
+	code, out, _ := trials.Simrun(t, "try", "-v", "--in", "orders", "--out", "invoices", "-e", "A=x-1,y", "-e", "B=2", "--artifacts", dir, "--shrink-runs", "0", prompt, "--", trials.App(t), testapp.Service, "commit-first")
 	trytest.Expect(t, code, out, cli.ExitFail, `\nconfirm: +simrun try --confirm --env \S+ --recorded \S+\n`, `\nresult: +FAIL; [^\n]*"app: kill after commit"[^\n]*\n$`)
 	if strings.Count(out, testapp.Service) != 1 {
 		t.Errorf("want the command once:\n%s", out)

@@ -46,7 +46,7 @@ func TestCollectNeedsNoFileOfAPod(t *testing.T) {
 	t.Setenv("TRIAL_CACHE", t.TempDir())
 	t.Chdir(t.TempDir())
 	pod := t.TempDir()
-	args := []string{"try", "--json", "--in=orders", "--out=invoices", "--shard=1/1", "--keep-going", "--shrink-runs=0", "--artifacts=" + pod,
+	args := []string{"try", "--json", "--in=orders", "--out=invoices", "--shard=1/1", "--keep-going", "--shrink-runs=0", prompt, "--artifacts=" + pod,
 		"--situations=app: kill after commit", "--", trials.App(t), testapp.Service, "commit-first"}
 	code, stdout, stderr := trials.Simrun(t, args...)
 	trytest.Expect(t, code, stdout+stderr, cli.ExitFail)

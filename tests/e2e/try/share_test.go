@@ -17,7 +17,7 @@ func TestTryJudgesShareConsumers(t *testing.T) {
 		code                 int
 		want                 []string
 	}{
-		{"accepts too early", one + "--faults,2s kill app-1 after commit for 1s", "accept-first", cli.ExitFail, []string{`broken: {code: commit-before-work, events: [
+		{"accepts too early", one + prompt + ",--faults,2s kill app-1 after commit for 1s", "accept-first", cli.ExitFail, []string{`broken: {code: commit-before-work, events: [
 			{kind: consumed, machine: app-1, group: g, count: 1, text: '~ 30s'}, {kind: share-ack, machine: app-1, outcome: accept, wrong: true},
 			{kind: fault, fault: '~^kill app-1 after commit'}]}`}},
 		{"repeats", one + "--promise,once,--faults,2s kill app-1 before commit for 1s", "", cli.ExitFail, []string{duplicated, `broken: {code: redelivered-by-share-group, events: [
@@ -28,7 +28,7 @@ func TestTryJudgesShareConsumers(t *testing.T) {
 			{kind: consumed, machine: app-1, count: 1, text: '~released'}, {kind: share-end, outcome: released}, {kind: share-end, outcome: archived, count: 5}]}`}},
 		{"letters that the promise lacks", one + letters + "--faults,none" + soon, "reject", cli.ExitFail, []string{"broken: {events: [{kind: dead-letter}], doubts: [{code: dead-letter-written}]}"}},
 		{"letters", one + letters + "--dead-letter,dlq.orders,--promise,once,--faults,none", "release", cli.ExitPass, []string{passed}},
-		{"latest skips records after a restart", one + "--partitions,30,--faults,0.1s kill app-1 for 8s", "", cli.ExitFail, []string{
+		{"latest skips records after a restart", one + prompt + ",--partitions,30,--faults,0.1s kill app-1 for 8s", "", cli.ExitFail, []string{
 			"broken: {code: share-start-offset}, should: '~share.auto.offset.reset=earliest'"}},
 		{"faults use up the deliveries", one + "--group-config,g:share.delivery.count.limit=2,--faults,2s kill app-1 before send for 1s; 2.5s kill app-1 before send for 0.5s", "", cli.ExitPass, []string{
 			passed, "remarks: [{code: records-excused, text: '~share.delivery.count.limit'}]"}},

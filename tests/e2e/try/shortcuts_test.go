@@ -21,15 +21,15 @@ func TestTryExpiresNoSessionOfAnIdleService(t *testing.T) {
 func TestTrySaysThatAFailureNeedsTheShortcuts(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
-	const flags = "--out,invoices,--replicas,1,--faults,brief: 1s silence for 60s"
+	const flags = prompt + ",--out,invoices,--replicas,1,--faults,brief: 1s silence for 60s"
 	code, output := trials.Service(t, flags, "impatient")
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, lostOrder, "broken: {caveats: ['~--no-shortcuts']}, headline: '~--no-shortcuts'")
 	code, output = trials.Service(t, flags+",--no-shortcuts", "impatient")
 	trytest.ExpectJSON(t, code, output, cli.ExitPass, passed)
 
-	code, output = trials.Service(t, "--out,invoices,--no-shortcuts,--faults,1s kill app-1 after commit for 1s", "commit-first")
+	code, output = trials.Service(t, prompt+",--out,invoices,--no-shortcuts,--faults,1s kill app-1 after commit for 1s", "commit-first")
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, "replay: '~ --no-shortcuts '")
-	code, output = trials.Service(t, "--out,invoices,--faults,1s kill app-1 after commit for 1s", "commit-first")
+	code, output = trials.Service(t, prompt+",--out,invoices,--faults,1s kill app-1 after commit for 1s", "commit-first")
 	if code != cli.ExitFail || strings.Contains(output, "shortcuts") {
 		t.Errorf("exit code %d:\n%s", code, output)
 	}
@@ -41,7 +41,7 @@ func TestALossAmongIdleReplicasRepeatsWithoutTheShortcuts(t *testing.T) {
 	t.Parallel()
 	// Only the instance that is assigned the partition commits. Try a kill of each instance, because any may be that one.
 	for replica := 1; replica <= 5; replica++ {
-		flags := fmt.Sprintf("--out,invoices,--replicas,5,--partitions,1,--shrink-runs,0,--faults,brief: 1s kill app-%d after commit for 1s", replica)
+		flags := fmt.Sprintf(prompt+",--out,invoices,--replicas,5,--partitions,1,--shrink-runs,0,--faults,brief: 1s kill app-%d after commit for 1s", replica)
 		if code, output := trials.Service(t, flags, "commit-first"); code != cli.ExitPass {
 			trytest.ExpectJSON(t, code, output, cli.ExitFail, lostOrder, "broken: {caveats: []}, remarks: {not: [{code: timing-dependent}]}")
 			return

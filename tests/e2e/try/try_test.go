@@ -146,7 +146,7 @@ func TestTryFindsAMissingSync(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	for seed := 1; seed <= 8; seed++ {
-		code, output := trials.File(t, strings.ReplaceAll(rowsFile, "MODE", ""), nil, "--seed", strconv.Itoa(seed))
+		code, output := trials.File(t, strings.ReplaceAll(rowsFile, "MODE", ""), nil, prompt, "--seed", strconv.Itoa(seed))
 		trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: lost, promise: at-least-once from orders to rows, events: [{kind: fault, fault: '~^power db-1'}]}")
 		if trials.Read(t, output).Broken.Code == "store-lost-side-effect" {
 			trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {replica: db-1, cause: not-durable, events: [{kind: vanished}]}")
@@ -177,3 +177,7 @@ promises:
 
 // soon is for a loss without faults. Without a deadline, a trial would wait for many minutes, as for a slow sink.
 const soon = ",--within,20s"
+
+// prompt ends the wait for a lost record soon after the timeouts of the service. It saves 15 virtual minutes, which cost more than
+// the rest of a run.
+const prompt = "--within=90s"

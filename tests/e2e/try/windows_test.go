@@ -12,8 +12,8 @@ func TestTryKillsInTheWindowsOfItsRuns(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	for _, x := range []struct{ service, flags, faults, want string }{
-		{"", "--out,invoices", "crashes", "broken: {cause: early-release, events: [{kind: committed, wrong: true}]}, replay: '~sudden-kill app-. after commit'"},
-		{"unflushed", "--out,invoices", "all", "replay: '~sudden-hold produce'"},
+		{"", prompt + ",--out,invoices", "crashes", "broken: {cause: early-release, events: [{kind: committed, wrong: true}]}, replay: '~sudden-kill app-. after commit'"},
+		{"unflushed", prompt + ",--out,invoices", "all", "replay: '~sudden-hold produce'"},
 	} {
 		t.Run(x.service, func(t *testing.T) {
 			t.Parallel()
@@ -29,7 +29,7 @@ func TestTryKillsAfterAnEarlyResponse(t *testing.T) {
 		code, output := trials.File(t, `
 services: {api: {command: SERVICE api `+mode+`, port: 8080}}
 load: [{request: POST /orders, body: {order: "{{id}}"}}]
-promises: [at-least-once: {topic: orders}]`, nil, "--situations", "replica-ends", "--faults", kind, "--shrink-runs", "0")
+promises: [at-least-once: {topic: orders}]`, nil, "--situations", "replica-ends", "--faults", kind, "--shrink-runs", "0", prompt)
 		trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {cause: early-release, events: [{kind: request, wrong: true}]}", trials.FoundInWindow)
 	}
 }

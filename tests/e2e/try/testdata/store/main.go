@@ -27,6 +27,16 @@ var (
 	polled, demoted time.Time // of the primary
 )
 
+var started = time.Now()
+
+// pause sleeps, and longer in an old process. Most tests have their faults early, and then wait for minutes.
+func pause(d time.Duration) {
+	if time.Since(started) > 30*time.Second {
+		d *= 8
+	}
+	time.Sleep(d)
+}
+
 func main() {
 	saved, err := os.ReadFile("data/state")
 	restarted := err == nil
@@ -45,7 +55,7 @@ func main() {
 	case bug == "gossips":
 		gossip()
 	case slices.Contains(os.Args, "watcher"):
-		for ; ; time.Sleep(2 * time.Second) {
+		for ; ; pause(2 * time.Second) {
 			call("store-1", http.MethodGet, "/ping")
 		}
 	case slices.Contains(os.Args, "client"):
@@ -150,7 +160,7 @@ func forward(w http.ResponseWriter, r *http.Request) {
 }
 
 func follow() {
-	for failures, worked := 0, false; ; time.Sleep(500 * time.Millisecond) {
+	for failures, worked := 0, false; ; pause(500 * time.Millisecond) {
 		body, ok := call("store-1", http.MethodGet, "/")
 		if ok {
 			if bug == "changes-values" && worked && failures > 3 {
@@ -187,13 +197,13 @@ func client() {
 		if operate(0, "k", fmt.Sprint(n), false) {
 			operate(0, "k", "", true)
 		}
-		time.Sleep(400 * time.Millisecond)
+		pause(400 * time.Millisecond)
 	}
 	for process := range 3 {
 		go func() {
 			for n := 0; bug != "client-ends" || n < 8; n++ {
 				operate(process, fmt.Sprint("k", rand.N(2)), fmt.Sprintf("<b>%d-%d", process, n), rand.N(2) == 0)
-				time.Sleep(400 * time.Millisecond)
+				pause(400 * time.Millisecond)
 			}
 		}()
 	}
