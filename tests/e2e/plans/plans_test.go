@@ -1,7 +1,9 @@
-// Package plans shows that each stored plan has its expected result on Trial's engine, and that a plan runs on Apache Kafka.
+// Package plans shows that stored plans have their expected results on Trial's engine, and that a plan runs on Apache Kafka.
 package plans
 
 import (
+	"regexp"
+	"strings"
 	"testing"
 
 	"trial/internal/lessgc"
@@ -14,13 +16,19 @@ import (
 
 func init() { lessgc.Set() }
 
-// The detection suite runs each plan twice, and also those with mutants.
+// showsMore matches a plan that must do more than pass.
+var showsMore = regexp.MustCompile(`(?m)^# (reaches|loses|expect [A-Z])`)
+
+// The detection suite runs all plans twice, also those with mutants and those whose fix has a unit test.
 func TestCorpus(t *testing.T) {
 	t.Parallel()
 	testcache.Avoid() // go test does not see changes of files outside this module
 	requests := apis{seen: map[int16]plan.Senders{}}
 	t.Cleanup(func() { requests.check(t) })
 	for _, stored := range storedplans.WithoutMutants(t) {
+		if strings.Contains(stored.Text, "\n# test ") && !showsMore.MatchString(stored.Text) {
+			continue
+		}
 		t.Run(stored.Name(), func(t *testing.T) {
 			t.Parallel()
 			stored.Check(t, func(p plan.Plan, _ run.RunOptions) run.Result {
