@@ -84,7 +84,9 @@ var invoicingConfig = simtest.Config{
 }
 
 func TestStateFromACompactedTopic(t *testing.T) {
-	simtest.Run(t, invoicingConfig, func(c *simtest.Cluster) { invoicing(c, false) })
+	cfg := invoicingConfig
+	cfg.Seeds = 5 // SIM_RUNS=20 runs more
+	simtest.Run(t, cfg, func(c *simtest.Cluster) { invoicing(c, false) })
 }
 
 func TestAShortRestoreRepeatsNumbers(t *testing.T) {
