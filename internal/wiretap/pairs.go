@@ -96,5 +96,9 @@ func (p *Pairs[C, T]) drop(list []pending[T], n int) []pending[T] {
 			p.open--
 		}
 	}
-	return slices.Delete(list, 0, n)
+	clear(list[:n])
+	if n == len(list) {
+		return list[:0]
+	}
+	return list[n:] // moving the rest would take quadratic time for a client that pipelines many requests
 }
