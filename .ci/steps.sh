@@ -107,7 +107,7 @@ typed_node() (
 python_tools() {
   [ -x "$scratch/python/bin/mypy" ] && return
   python3 -m venv "$scratch/python" &&
-    "$scratch/python/bin/pip" install -q --disable-pip-version-check ruff==0.17.9 mypy==2.5.0 -r examples/programs/python/requirements.txt
+    "$scratch/python/bin/pip" install -q --disable-pip-version-check --no-compile ruff==0.17.9 mypy==2.5.0 -r examples/programs/python/requirements.txt
 }
 
 # The Python of examples and tests. linted_packages checks the types of the pytest plug-in.
