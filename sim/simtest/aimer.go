@@ -32,7 +32,7 @@ type knownAim struct {
 
 // share returns the work of the repeats that the seed with an index pays for, in percent of its own. It is about 100 over the default
 // seeds, and then falls, because few aims are new by then.
-func share(index int) int64 { return int64(8 + 600/(index+2)) }
+func share(index int) int64 { return 4 + 12_000/int64(index+6)/int64(index+6) }
 
 // After firstSeeds, or all of a shorter test, leastAims must have been tried if there are so many gaps, whatever they cost.
 const firstSeeds, leastAims = 20, 24

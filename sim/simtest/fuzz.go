@@ -6,7 +6,6 @@ import (
 	"os"
 	"path"
 	"runtime/debug"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -54,7 +53,7 @@ func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
 	x, corpus := r.newExecutor(f), gotest.ReadCorpus(f)
 	startsWorkers := gotest.PrepareFuzzer(f)
 	if gotest.IsFuzzWorker() {
-		f.Fuzz((&fuzzWorker{executor: x, corpus: corpus, coverage: r.findCoverage()}).fuzz)
+		f.Fuzz((&fuzzWorker{executor: x, corpus: corpus, coverage: findCoverage()}).fuzz)
 		return
 	}
 	if startsWorkers && r.live {
@@ -114,11 +113,14 @@ type fuzzWorker struct {
 
 const fuzzerPatience = 8 * time.Second
 
-func (r *runner) findCoverage() *gotest.Coverage {
-	info, _ := debug.ReadBuildInfo()
-	return gotest.FindCoverage(func(function, file string) bool {
-		return slices.Contains(r.dirs, path.Dir(file)) || info != nil && info.Main.Path != "trial" && strings.HasPrefix(function, info.Main.Path)
-	})
+func findCoverage() *gotest.Coverage {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return nil
+	} else if info.Main.Path == "trial" {
+		return gotest.FindCoverage("trial/examples")
+	}
+	return gotest.FindCoverage(info.Main.Path)
 }
 
 // next returns the run for an input, and whether the input has chosen it.

@@ -54,7 +54,7 @@ func (r *runner) inputOf(seed uint64) input {
 func (r *runner) asSeed(in input, i int) input {
 	in.twice, in.aims, in.aimsAtMargin = i == 0 || !r.live && isSampled(i), true, !r.live && i == 1
 	in.isSeed, in.index, in.hasRepeats = true, i, in.err == nil && r.mayAim(in.attempt)
-	in.recordsSteps = in.hasRepeats && len(in.plan.Faults) > 0 && (i < firstSeeds || i%4 == 0 || gotest.IsFuzzWorker())
+	in.recordsSteps = in.hasRepeats && len(in.plan.Faults) > 0 && (i < firstSeeds || i%8 == 0 || gotest.IsFuzzWorker())
 	return in
 }
 

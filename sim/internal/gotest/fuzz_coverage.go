@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"os"
 	"runtime"
+	"strings"
 	"unsafe"
 )
 
@@ -16,9 +17,9 @@ type Coverage struct {
 	kept     []int  // those of the user's code
 }
 
-// FindCoverage locates the fuzzer's counters, and those of the functions for which isUsers holds. Go has no API for either, so it reads
+// FindCoverage locates the fuzzer's counters, and those of the user's module. Go has no API for either, so it reads
 // the binary. It returns nil unless that is instrumented, and is a position-dependent ELF file for amd64.
-func FindCoverage(isUsers func(function, file string) bool) *Coverage {
+func FindCoverage(module string) *Coverage {
 	name, _ := os.Executable() // Open reports the error
 	exe, err := elf.Open(name)
 	if err != nil {
@@ -41,10 +42,8 @@ func FindCoverage(isUsers func(function, file string) bool) *Coverage {
 		at += next
 		pc := text.Addr + uint64(at)
 		index := pc + moveLength + uint64(int32(binary.LittleEndian.Uint32(code[at+2:]))) - counters.Addr
-		if f := runtime.FuncForPC(uintptr(pc)); f != nil && index < counters.Size {
-			if file, _ := f.FileLine(uintptr(pc)); isUsers(f.Name(), file) {
-				c.kept = append(c.kept, int(index))
-			}
+		if index < counters.Size && strings.HasPrefix(runtime.FuncForPC(uintptr(pc)).Name(), module) {
+			c.kept = append(c.kept, int(index))
 		}
 	}
 }
