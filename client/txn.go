@@ -376,7 +376,7 @@ func (t *txn) sendPartitions() {
 	}
 	t.addInFlight = true
 	asked := 0
-	t.send(&coordinatorCall{kind: 1, key: t.id, max: 3, build: func() kmsg.Request {
+	t.send(&coordinatorCall{kind: 1, key: t.id, max: 3, first: len(t.parts) == 0, build: func() kmsg.Request {
 		asked = len(t.adding)
 		return t.addRequest()
 	}, code: func(r kmsg.Response) int16 {
@@ -436,6 +436,7 @@ type coordinatorCall struct {
 	kind     int8 // of the coordinator: 0 group, 1 transaction
 	key      string
 	max      int16
+	first    bool // it adds the first partitions of a transaction
 	build    func() kmsg.Request
 	code     func(r kmsg.Response) int16
 	done     func(r kmsg.Response, code int16, unknown bool)
@@ -495,15 +496,15 @@ func (c *coordinatorCall) attempt() {
 	}})
 }
 
-// retry retries after a back-off. It is short if another transaction is still completing, since
-// that takes little time (TransactionManager.ADD_PARTITIONS_RETRY_BACKOFF_MS).
+// retry retries after a back-off, which doesn't grow while the transaction is changing. Java shortens it only for the
+// AddPartitionsToTxn that begins a transaction, because the previous one completes soon (ADD_PARTITIONS_RETRY_BACKOFF_MS).
 func (c *coordinatorCall) retry(code int16) {
 	p := c.t.p
 	pause := backoff(p.cfg.RetryBackoff, p.cfg.RetryBackoffMax, c.fails, p.rng)
-	if code == kerr.ConcurrentTransactions.Code {
-		pause = min(pause, 20*clock.Millisecond)
-	} else {
+	if code != kerr.ConcurrentTransactions.Code {
 		c.fails++
+	} else if c.first {
+		pause = min(pause, 20*clock.Millisecond)
 	}
 	p.h.SetTimer(&c.timer, min(p.h.Now().Add(pause), c.deadline))
 }

@@ -232,6 +232,19 @@ func TestErrorsOfTransactionalOffsets(t *testing.T) {
 	}
 }
 
+func TestOnlyTheFirstPartitionsRetryEarlyAfterConcurrentTransactions(t *testing.T) {
+	busy := []int16{kerr.ConcurrentTransactions.Code}
+	for key, early := range map[kmsg.Key]bool{kmsg.AddPartitionsToTxn: true, kmsg.TxnOffsetCommit: false} {
+		s := newTxnTest(t, 1, map[int16][]int16{int16(key): busy}, func(c *client.ProducerConfig) { c.RetryBackoff = clock.Second })
+		s.init()
+		begun := s.w.Now()
+		s.begin(0)
+		s.want("offsets", outcome(s.offsets()), "ok")
+		s.want("commit", outcome(s.end(true)), "ok")
+		s.want(key.Name()+" is retried early", s.w.Now().Sub(begun) < clock.Second/2, early)
+	}
+}
+
 // The first response to a commit leaves its outcome open, and the retry is fenced by another
 // producer: the outcome is unknown.
 func TestATransactionCommitWithoutResponseIsUnknown(t *testing.T) {

@@ -3,10 +3,6 @@ package kafka
 import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"trial/clock"
-	"trial/engine"
-	"trial/internal/timers"
 )
 
 // txnPartitions are partitions to verify as part of a transaction, or to add to it. Without
@@ -44,13 +40,8 @@ func txnSupportOf(version, abortable, v2 int16) txnSupport {
 
 // addPartitionsToTxn sends the request to the coordinator of the transaction, which may be this
 // broker. done gets an error code for each partition: the coordinator's, as addPartitionsCode
-// translates it, or a network error. While the previous transaction is not completed, a
-// txnAddPartition request is retried for a limited time, as in Kafka's broker.
+// translates it, or a network error.
 func (b *Broker) addPartitionsToTxn(in txnPartitions, done func(codes []int16)) {
-	b.addPartitionsUntil(in, b.h.Now().Add(b.settings.ms("add.partitions.to.txn.retry.backoff.max.ms")), done)
-}
-
-func (b *Broker) addPartitionsUntil(in txnPartitions, until clock.Instant, done func(codes []int16)) {
 	all := func(code int16) {
 		codes := make([]int16, len(in.partitions))
 		for i := range codes {
@@ -88,7 +79,7 @@ func (b *Broker) addPartitionsUntil(in txnPartitions, until clock.Instant, done 
 			all(codeNetworkException)
 			return
 		}
-		codes, again := make([]int16, len(in.partitions)), false
+		codes := make([]int16, len(in.partitions))
 		for i, p := range in.partitions {
 			codes[i] = codeNetworkException
 			for j := range r.Transactions[0].Topics {
@@ -99,13 +90,6 @@ func (b *Broker) addPartitionsUntil(in txnPartitions, until clock.Instant, done 
 					}
 				}
 			}
-			again = again || codes[i] == kerr.ConcurrentTransactions.Code
-		}
-		if again && in.client == txnAddPartition && b.h.Now().Before(until) {
-			var t engine.Timer
-			t.Class, t.Fire = timers.TxnVerification, func() { b.addPartitionsUntil(in, until, done) }
-			b.h.SetTimer(&t, b.h.Now().Add(b.settings.ms("add.partitions.to.txn.retry.backoff.ms")))
-			return
 		}
 		done(codes)
 	})

@@ -232,6 +232,27 @@ func TestTheNextTransactionWaitsForTheMarkers(t *testing.T) {
 	}
 }
 
+// Kafka retries only for Produce, and franz-go aborts its transaction after this error.
+func TestOffsetsOfTheNextTransactionDoNotWaitForTheMarkers(t *testing.T) {
+	c, _ := three(t, small)
+	init := kmsg.NewPtrInitProducerIDRequest()
+	init.TransactionalID, init.TransactionTimeoutMillis = new("x"), 60_000
+	who := c.ask(1, "x", 4, init, func(r kmsg.Response) int16 { return r.(*kmsg.InitProducerIDResponse).ErrorCode }).(*kmsg.InitProducerIDResponse)
+	commit := kmsg.NewPtrTxnOffsetCommitRequest()
+	commit.TransactionalID, commit.Group, commit.ProducerID, commit.ProducerEpoch = "x", "g", who.ProducerID, who.ProducerEpoch
+	commit.Topics = []kmsg.TxnOffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{{Offset: 7, LeaderEpoch: -1}}}}
+	ofCommit := func(r kmsg.Response) int16 {
+		return r.(*kmsg.TxnOffsetCommitResponse).Topics[0].Partitions[0].ErrorCode
+	}
+	first, coordinator := ofCommit(c.ask(0, "g", 5, commit, ofCommit)), c.conn(c.coordinator(0, "g"))
+	end := kmsg.NewPtrEndTxnRequest()
+	end.TransactionalID, end.ProducerID, end.ProducerEpoch, end.Commit = "x", who.ProducerID, who.ProducerEpoch, true
+	commit.ProducerEpoch = c.ask(1, "x", 5, end, func(r kmsg.Response) int16 { return r.(*kmsg.EndTxnResponse).ErrorCode }).(*kmsg.EndTxnResponse).ProducerEpoch
+	if next := ofCommit(coordinator.call(commit, 5)); first != 0 || next != kerr.ConcurrentTransactions.Code {
+		t.Errorf("codes %d and %d; want 0 and CONCURRENT_TRANSACTIONS", first, next)
+	}
+}
+
 func batches(data []byte) (list []record.Batch) {
 	for len(data) > 0 {
 		b, rest, err := record.Next(data)

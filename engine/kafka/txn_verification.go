@@ -1,12 +1,17 @@
 package kafka
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/clock"
+	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/plog"
 	"trial/internal/record"
+	"trial/internal/timers"
 	"trial/internal/xkerr"
 )
 
@@ -57,7 +62,8 @@ func (op *delayedProduce) verify() {
 	for _, u := range asked {
 		in.partitions = append(in.partitions, topicPartition{u.topic.Name, u.in.Partition})
 	}
-	op.r.b.addPartitionsToTxn(in, func(codes []int16) {
+	until := op.r.b.h.Now().Add(op.r.b.settings.ms("add.partitions.to.txn.retry.backoff.max.ms"))
+	op.r.b.addPartitionsUntil(in, until, func(codes []int16) {
 		for i, u := range asked {
 			if codes[i] != 0 {
 				op.refuseUnverified(u.slot, u.topic, codes[i], in.client)
@@ -75,6 +81,19 @@ func (op *delayedProduce) verify() {
 		}
 		op.startTimer()
 		op.r.unpin(len(asked))
+	})
+}
+
+// addPartitionsUntil retries addPartitionsToTxn while the transaction is changing. Kafka does that only for Produce
+// (ReplicaManager.handleProduceAppend), so a TxnOffsetCommit gets CONCURRENT_TRANSACTIONS at once.
+func (b *Broker) addPartitionsUntil(in txnPartitions, until clock.Instant, done func(codes []int16)) {
+	b.addPartitionsToTxn(in, func(codes []int16) {
+		if in.client != txnAddPartition || !slices.Contains(codes, kerr.ConcurrentTransactions.Code) || !b.h.Now().Before(until) {
+			done(codes)
+			return
+		}
+		t := &engine.Timer{Class: timers.TxnVerification, Fire: func() { b.addPartitionsUntil(in, until, done) }}
+		b.h.SetTimer(t, b.h.Now().Add(b.settings.ms("add.partitions.to.txn.retry.backoff.ms")))
 	})
 }
 

@@ -84,7 +84,7 @@ var refusals = map[string][ErrorKinds]string{
 	"init-producer-id":   {ofCoordinators, "", "", "", exception},
 	"add-to-txn":         {ofTransactions, "", unknownTopic, deniedTopic, exception},
 	"add-offsets-to-txn": {ofTransactions, unconfirmed, "", deniedGroup, exception},
-	"txn-offsets":        {ofCoordinators, unconfirmed, unknownTopic, deniedGroup, exception},
+	"txn-offsets":        {ofTransactions, unconfirmed, unknownTopic, deniedGroup, exception + " CONCURRENT_TRANSACTIONS"}, // franz-go aborts the transaction
 	"end-txn":            {ofTransactions, unconfirmed, "", deniedTxn, exception},
 
 	"share-fetch":           {ofShareSessions, "", unknownTopic, deniedTopic, exception},
