@@ -50,7 +50,8 @@ func (p *Panel) numberGroups(list []checks.Weakness, h *history.History) {
 			last, numbers[p.groupID(e.Group)] = e.Group, e.Group
 		}
 	}
+	delete(numbers, "")
 	for i := range list {
-		list[i].GroupNumber = cmp.Or(list[i].GroupNumber, numbers[list[i].Group])
+		list[i].GroupNumber = numbers[list[i].Group]
 	}
 }

@@ -258,3 +258,31 @@ func TestLosslessFailsIfACommittedTransactionIsWithheld(t *testing.T) {
 		}
 	}
 }
+
+// The service is correct, but its second member never learns of its partition.
+func TestADelayedHeartbeatOfAServiceIsBlamedOnKafka(t *testing.T) {
+	cfg := Config{Topics: []Topic{{Name: "orders", Partitions: 2}}, Seeds: 1, Limit: 2 * time.Minute, WantCode: string(weakness.DelayedHeartbeat)}
+	Run(t, cfg, func(c *Cluster) {
+		bills := c.Effects("bills")
+		bill := func(p *Process) error {
+			in := p.GroupConsumer("billing", "orders", NewProtocol, Earliest)
+			for {
+				for _, r := range in.Poll(time.Second) {
+					bills.Add(r.Value)
+				}
+			}
+		}
+		c.Service("old", 1, bill)
+		c.RunFor(3 * time.Second)
+		c.Service("new", 1, bill)
+		c.Fault("late consumer-group-heartbeat from new-1 after retry by 4s for 10s")
+		c.RunFor(15 * time.Second)
+		shop := c.Producer("shop")
+		for i := range 2 {
+			shop.SendTo("orders", i, "", fmt.Sprint(i))
+		}
+		c.Await(shop.Settled())
+		c.Calm()
+		bills.AtLeastOnce(c.Acked("orders"))
+	})
+}

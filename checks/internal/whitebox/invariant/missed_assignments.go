@@ -15,7 +15,6 @@ import (
 // LateHeartbeat is a ConsumerGroupHeartbeat or JoinGroup that reached a broker after the client had closed the connection.
 type LateHeartbeat struct {
 	Node, Client      engine.NodeID
-	Group             int32 // number of the group in the history
 	GroupID, MemberID string
 	// Joins is set for a heartbeat in member epoch 0, and for a JoinGroup, which is also Classic.
 	Joins, Classic bool
@@ -53,7 +52,7 @@ func (h *LateHeartbeat) of(group, member string) bool {
 
 func (h *LateHeartbeat) weakness(k weakness.Kind, p view.TP, from, to clock.Instant) checks.Weakness {
 	return checks.Weakness{
-		Kind: k, At: from, Until: to, Node: int32(h.Client), Group: h.GroupID, GroupNumber: h.Group,
+		Kind: k, At: from, Until: to, Node: int32(h.Client), Group: h.GroupID,
 		Part: checks.Part{Topic: history.TopicID(p.ID), Partition: p.Partition}, Name: partitionName(p.Topic, p.Partition),
 	}
 }

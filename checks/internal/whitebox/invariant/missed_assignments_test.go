@@ -27,12 +27,12 @@ func TestMissedAssignments(t *testing.T) {
 		{"the member is removed", []engine.Fact{seen, response(0, true), view.GroupMemberRemoved{Group: "g", ID: "m"}}, false},
 	} {
 		p := &Checker{}
-		p.OnLateHeartbeat(LateHeartbeat{Node: 1, Client: 101, Group: 2, GroupID: "g", MemberID: "m"})
+		p.OnLateHeartbeat(LateHeartbeat{Node: 1, Client: 101, GroupID: "g", MemberID: "m"})
 		for i, f := range c.facts {
 			p.assignments.onFact(clock.Instant(i), 1, f)
 		}
 		then := slices.ContainsFunc(p.assignments.list(), func(m checks.Weakness) bool {
-			return m.GroupNumber == 2 && m.Partition == 1 && m.At < 10 && m.Until == clock.Never
+			return m.Group == "g" && m.Partition == 1 && m.At < 10 && m.Until == clock.Never
 		})
 		if now := p.MissedAssignment(101) != nil; now != c.missed || then != c.missed {
 			t.Errorf("%s: missed %v and %v, want %v", c.name, now, then, c.missed)
