@@ -204,6 +204,8 @@ type textReport struct {
 	suspended  []lossCause // at most one: the seeds with suspended rules
 	idle       []lossCause // by rule, the seeds in which it checked nothing
 
+	suspendedRules []string
+
 	sum     failure.Summary
 	excused int // seeds that pass with accepted failures
 	lossy   int // seeds that violate L3
@@ -321,8 +323,8 @@ func (r *textReport) add(t *run.Result) {
 	for _, rule := range checkedNothing(t) {
 		r.idle = addCause(r.idle, rule, 0, t.Plan.Seed)
 	}
-	if t.LogStates.Suspended() != nil {
-		r.suspended = addCause(r.suspended, "", 0, t.Plan.Seed)
+	if rules := t.LogStates.Suspended(); rules != nil {
+		r.suspended, r.suspendedRules = addCause(r.suspended, "", 0, t.Plan.Seed), xslices.Union(r.suspendedRules, rules)
 	}
 	for _, l := range t.Losses {
 		r.losses = addCause(r.losses, l.Case, l.Lost, t.Plan.Seed)

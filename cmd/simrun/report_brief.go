@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -13,12 +15,16 @@ import (
 	"trial/sim/cluster/run"
 )
 
-// claims are what the brief summary calls checked or not checked. A claim counts only if each of its rules has checked something.
-var claims = []struct {
+// claim is what the brief summary calls checked, not checked or waived. It is checked only if each of its rules has checked something.
+type claim struct {
 	words string
 	rules []string
 	needs func(subjectsOfPlans) bool // if not nil, the rules also count runs that lack the subject
-}{
+}
+
+const brokerInvariants = "broker invariants"
+
+var claims = []claim{
 	{"losses with acks=all", []string{"L3"}, func(s subjectsOfPlans) bool { return s.acksAll }},
 	{"duplicates", []string{"L2"}, nil},
 	{"order", []string{"L4"}, nil},
@@ -31,7 +37,13 @@ var claims = []struct {
 	{"recovery after faults", []string{"V5"}, func(s subjectsOfPlans) bool { return s.faults }},
 	{"progress with a node down", []string{"V17"}, nil},
 	{"equal replicas", []string{"C1"}, func(s subjectsOfPlans) bool { return s.replicas }},
-	{"broker invariants", []string{"W1"}, nil},
+	{brokerInvariants, []string{"W1"}, nil},
+}
+
+// claimOfArea names the guarantees whose rules are in no claim.
+var claimOfArea = map[checks.Area]string{
+	checks.AreaLog: "delivery to consumers", checks.AreaLinearizability: "linearizability", checks.AreaTransactions: "transactions",
+	checks.AreaGroups: "consumer groups", checks.AreaShares: "share groups", checks.AreaAccess: "ACLs", checks.AreaProgress: "recovery after faults",
 }
 
 // subjectsOfPlans says what at least one run has had.
@@ -85,18 +97,32 @@ func (r *textReport) printClaims() {
 			checked = append(checked, c.words)
 		}
 	}
-	var excuses []string
-	if len(r.total.Excused) > 0 {
-		excuses = append(excuses, "known weaknesses of Kafka")
-	}
-	if r.suspended != nil {
-		excuses = append(excuses, "damaged internal logs")
-	}
-	if len(excuses) > 0 {
-		unchecked = append(unchecked, "some rules after "+phrase.List(excuses, "and"))
-	}
 	r.printList("checked", checked, ", ")
 	r.printList("not checked", unchecked, ", ")
+	var excused []string
+	for _, rules := range r.total.Excused { // unordered: claimsOf sorts
+		excused = slices.AppendSeq(excused, maps.Keys(rules))
+	}
+	r.printList("waived after known weaknesses of Kafka", claimsOf(excused), ", ")
+	r.printList("waived after damage to internal logs", claimsOf(r.suspendedRules), ", ")
+}
+
+// claimsOf names what some rules promise, with the guarantees to clients first.
+func claimsOf(rules []string) []string {
+	var guarantees, others []string
+	for _, rule := range checks.Rules() {
+		own := xslices.Find(claims, func(c *claim) bool { return slices.Contains(c.rules, rule.Code) })
+		switch {
+		case !slices.Contains(rules, rule.Code):
+		case rule.Class != checks.Guarantee:
+			others = []string{brokerInvariants}
+		case own != nil:
+			guarantees = xslices.AppendNew(guarantees, own.words)
+		default:
+			guarantees = xslices.AppendNew(guarantees, cmp.Or(claimOfArea[rule.Area], rule.Name))
+		}
+	}
+	return append(guarantees, others...)
 }
 
 // printAllowed prints the losses and duplicates that fail no run.

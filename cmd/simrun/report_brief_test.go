@@ -28,10 +28,16 @@ func TestAPassIsBriefAndClaimsOnlyWhatRan(t *testing.T) {
 
 func TestABriefPassKeepsItsLimits(t *testing.T) {
 	var out strings.Builder
-	r := textReport{out: cli.NewScreen(&out), losses: []lossCause{{of: checks.CaseAcksOne, lost: 3}}, suspended: []lossCause{{}}}
-	r.add(&run.Result{Verdict: run.Pass, Notes: []string{"left out: lost disks: no store", "a broker was killed"}})
+	r := textReport{out: cli.NewScreen(&out), losses: []lossCause{{of: checks.CaseAcksOne, lost: 3}}}
+	result := run.Result{Verdict: run.Pass, Notes: []string{"left out: lost disks: no store", "a broker was killed"}}
+	result.Excused = checks.Excused{"uncommitted-decision": {"T9": 1, "T8": 1}, "T": {"T2": 1, "T8": 2}}
+	result.LogStates[checks.GroupLog] = checks.Shortened
+	r.add(&result)
 	r.end(0)
-	for _, want := range []string{"left out: lost disks", "note: a broker was killed", "3 records lost by acks=1", "damaged internal logs"} {
+	for _, want := range []string{
+		"left out: lost disks", "note: a broker was killed", "3 records lost by acks=1",
+		"weaknesses of Kafka: transactions, exactly-once, broker invariants", "internal logs: consumer groups",
+	} {
 		if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
 			t.Errorf("no %q in:\n%s", want, &out)
 		}

@@ -107,7 +107,7 @@ func (r *textReport) printChecked() {
 		r.out.Say(4, "  rules that checked nothing (and in how many seeds): "+strings.Join(idle, ", "))
 	}
 	for _, c := range r.suspended {
-		r.out.Say(4, fmt.Sprintf("  in %d of %d seeds, some rules ended early because faults had damaged an internal log", c.seeds, r.seeds))
+		r.out.Say(4, fmt.Sprintf("  in %d of %d seeds, faults damaged an internal log, which ended these checks early: %s", c.seeds, r.seeds, strings.Join(claimsOf(r.suspendedRules), ", ")))
 		r.replay(4, "replay", c.example)
 	}
 }

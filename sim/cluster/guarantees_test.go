@@ -107,7 +107,7 @@ func tableOfWeaknesses(excuses bool) []string {
 	var previous []weakness.Excuse
 	for _, w := range weakness.All() {
 		if !excuses {
-			rows = append(rows, fmt.Sprintf("| %s | %s | %s |", strings.TrimSuffix(fmt.Sprintf("`%s` (%s)", w.Kind, w.Case), " ()"), w.Effect, w.Helps))
+			rows = append(rows, fmt.Sprintf("| %s | %s | %s |", strings.TrimSuffix(fmt.Sprintf("`%s` (%s)", w.Kind, w.Case), " ()"), strings.TrimSuffix(w.Effect+" ("+w.Issue+")", " ()"), w.Helps))
 			continue
 		}
 		if w.Excuses == nil {

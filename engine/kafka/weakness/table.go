@@ -51,7 +51,7 @@ var table = []Row{
 		Helps:  "set delete.retention.ms above the longest outage of a broker",
 	},
 	{
-		Kind: UncommittedDecision, Excuses: wrongMarker(in(Transaction, "T4 T6 T9 V7 V14")),
+		Kind: UncommittedDecision, Issue: "KAFKA-21349", Excuses: wrongMarker(in(Transaction, "T4 T6 T9 V7 V14")),
 		Effect: "a new transaction coordinator acts on records that aren't replicated yet, so a second failover can split a transaction or leave it hanging",
 		Helps:  "wait for a full ISR of __transaction_state before you stop the next broker; " + abortHanging,
 	},

@@ -42,6 +42,8 @@ type Row struct {
 	Kind Kind
 	// Case is its loss case in docs/reference/losses.md, if it has one.
 	Case string
+	// Issue is its key in Kafka's issue tracker, if one is known.
+	Issue string
 	// Effect says what Kafka does, and Helps what an operator or developer can do about it on real Kafka.
 	Effect, Helps string
 	// Avoidable means that a design or a setting of Kafka prevents it. Otherwise random faults can reach it with any design.
