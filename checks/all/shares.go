@@ -29,15 +29,18 @@ func checkShares(e *End, logs checks.LogStates, a *checks.Allowances) *checks.Fi
 
 // UnfinishedShares returns the number of records that share groups must still finish. It uses History, Disk and Shares.
 func (p *Panel) UnfinishedShares(e End) int {
-	if shares.Unfinished(e.Shares, &checks.Allowances{Recovered: 1}) == 0 { // most runs need no allowances, which take long
-		return 0
+	n, excused := shares.Unfinished(e.Shares, &checks.Allowances{Recovered: 1})
+	if n > 0 { // most runs need no allowances, which take long
+		losses := p.allLosses(e.Disk)
+		if !p.logsAfter(losses).Allow("S9") {
+			return 0
+		}
+		n, excused = shares.Unfinished(e.Shares, new(p.allowances(&e, losses)))
 	}
-	losses := p.allLosses(e.Disk)
-	if !p.logsAfter(losses).Allow("S9") {
-		return 0
+	if n == 0 { // the final check of S9, which would count them, only runs for overdue records
+		p.invariants.Findings().Excused.Add(excused)
 	}
-	a := p.allowances(&e, losses)
-	return shares.Unfinished(e.Shares, &a)
+	return n
 }
 
 // ReadShareLog decodes the log of a partition, or returns nil if it is damaged. The caller adds what the files do not show.

@@ -105,13 +105,13 @@ func Check(r *Run, a *checks.Allowances) *checks.Findings {
 	return &c.findings
 }
 
-// Unfinished returns the number of records in Run.Due that are not final yet.
-func Unfinished(r *Run, a *checks.Allowances) (n int) {
+// Unfinished returns the number of records in Run.Due that are not final yet, and the excuses of those that it leaves out.
+func Unfinished(r *Run, a *checks.Allowances) (n int, excused checks.Excused) {
 	c := newChecker(r, a)
 	for _, k := range r.Due {
 		n += len(c.partition(k).unfinished())
 	}
-	return n
+	return n, c.findings.Excused
 }
 
 func newChecker(r *Run, a *checks.Allowances) *checker {
