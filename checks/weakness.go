@@ -19,8 +19,9 @@ type Weakness struct {
 	Name   string  // of the partition, such as "orders-0"; "" for all partitions of the group
 	Ranges []Range // sorted; nil for any offset of the partition
 
-	Group       string // the group.id; "" for any group
+	Group       string // the group.id
 	GroupNumber int32  // that group in the history
+	Generation  int32  // of that group, which a failover has lost
 	Txn         string // the transactional id
 
 	// Open means that no marker has followed the transactional records in Ranges, so the last stable offset stays at the first.

@@ -144,7 +144,7 @@ func (c *Checker) groupComplete(v *View, g *Group) stall {
 func (g *Group) whyUnassigned(p *Partition, readers int) weakness.Kind {
 	for _, m := range g.Members {
 		switch {
-		case readers == 0 && p.Added && slices.Contains(m.Skipped, p.Name), slices.Contains(m.Missed, p.Name):
+		case readers == 0 && (p.Added && slices.Contains(m.Skipped, p.Name) || slices.Contains(m.Missed, p.Name)):
 			return weakness.SkippedAssignment
 		case slices.Contains(m.Unaware, p.Name):
 			return weakness.DelayedHeartbeat

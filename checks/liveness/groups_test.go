@@ -110,6 +110,21 @@ func TestAnAddedPartitionMayWaitForTheNextRebalance(t *testing.T) {
 	}
 }
 
+func TestASkippedAssignmentExcusesNoSecondOwner(t *testing.T) {
+	for _, owners := range []int{0, 2} {
+		checker := liveness.New(heal, checks.Timeouts{})
+		v := gathering(heal, 5)
+		members := v.Groups[0].Members
+		reads := members[0].Reads[:owners/2]
+		members[0].Reads, members[1].Reads, members[1].Missed = reads, reads, []string{"t-0"}
+		checker.Observe(v)
+		v.At = checker.Deadlines().V7
+		if checker.Observe(v); checker.Findings().Failed() != (owners == 2) {
+			t.Errorf("%d owners: %v", owners, checker.Findings().Violations())
+		}
+	}
+}
+
 func TestAMemberMayHaveMissedItsAssignment(t *testing.T) {
 	for _, missed := range []string{"t-0", "t-1"} {
 		checker := liveness.New(heal, checks.Timeouts{})

@@ -17,14 +17,33 @@ func WithGroups(h *history.History, a *checks.Allowances, f *checks.Findings) *S
 	s.addUncertainOffsets(h, a)
 	s.addDeletedInputs(h, a)
 	for _, w := range a.Weaknesses {
-		if w.Kind == weakness.DelayedJoin {
+		switch w.Kind {
+		case weakness.DelayedJoin:
 			w.Until = s.addSharedInputs(h, &w)
+		case weakness.ReusedGeneration:
+			w.Until = endOfReuse(h, &w)
 		}
-		if w.Group != "" || w.Kind == weakness.ReusedGeneration {
+		if w.GroupNumber != 0 {
 			s.periods = append(s.periods, w)
 		}
 	}
 	return s
+}
+
+// endOfReuse returns when a group had passed the generation that it lost. From then on its coordinator rejects that generation,
+// but a member may still receive the response to an earlier join.
+func endOfReuse(h *history.History, w *checks.Weakness) clock.Instant {
+	passed, until := clock.Never, clock.Never
+	for e := range h.Only(history.Assigned) {
+		switch {
+		case e.Group != w.GroupNumber || e.At < w.At:
+		case passed == clock.Never && e.Generation > w.Generation:
+			passed, until = e.At, e.At
+		case passed != clock.Never && e.Generation <= w.Generation && clock.Instant(e.Timestamp) < passed:
+			until = e.At
+		}
+	}
+	return until
 }
 
 func scopeOf(e *history.Event) scope {

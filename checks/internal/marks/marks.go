@@ -12,6 +12,7 @@
 //   - Inputs of a recreated topic run to the highest offset that the group had reached when a member last reset its position, or
 //     last used an assignment from the deleted topic.
 //   - Inputs after a delayed join run from the position of the second owner to the highest commit before the first one gave up.
+//   - A reused generation lasts until the group has passed the generation that it lost.
 //
 // Not here: the loss of committed records (checks.EraEnd), and damaged internal logs (checks.LogStates).
 package marks
@@ -122,7 +123,7 @@ func (s *Set) Excuse(rule string, group int32, p checks.Part, offset int64) bool
 // another, and counts that. The zero Part stands for the group itself.
 func (s *Set) ExcuseDuring(rule string, group int32, p checks.Part, from, to clock.Instant) bool {
 	return slices.ContainsFunc(s.periods, func(w checks.Weakness) bool {
-		inPlace := (w.Group == "" || w.GroupNumber == group) && (w.Part == checks.Part{} || w.Part == p)
+		inPlace := w.GroupNumber == group && (w.Part == checks.Part{} || w.Part == p)
 		return inPlace && w.At <= to && from <= w.Until && w.Kind.ExcusesIn(weakness.Group, rule) && s.findings.Excuse(w.Kind, rule)
 	})
 }

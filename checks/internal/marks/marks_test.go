@@ -106,3 +106,24 @@ func TestADelayedJoinMarksOnlyWhatBothOwnersRead(t *testing.T) {
 		t.Errorf("counted %s", got)
 	}
 }
+
+func TestAReusedGenerationEndsWhenItsGroupHasPassedIt(t *testing.T) {
+	h := histest.New()
+	for _, e := range []history.Event{
+		{At: 12, Group: 4, Generation: 9},
+		{At: 15, Group: 3, Generation: 5, Timestamp: 11},
+		{At: 20, Group: 3, Generation: 6, Timestamp: 18},
+		{At: 25, Group: 3, Generation: 5, Timestamp: 11}, // a late response
+		{At: 30, Group: 3, Generation: 5, Timestamp: 28},
+	} {
+		e.Kind, e.Topic = history.Assigned, histest.Topic
+		h.Add(e)
+	}
+	lost := checks.Weakness{Kind: weakness.ReusedGeneration, At: 10, Until: clock.Never, Group: "g3", GroupNumber: 3, Generation: 5}
+	s := WithGroups(&h.History, &checks.Allowances{Weaknesses: []checks.Weakness{lost}}, &checks.Findings{})
+	for at := range clock.Instant(40) {
+		if got, want := s.ExcuseDuring("G5", 3, histest.Part, at, at), 10 <= at && at <= 25; got != want || s.ExcuseDuring("G5", 4, histest.Part, at, at) {
+			t.Errorf("excused at %d: %v, want %v, and only in its group", at, got, want)
+		}
+	}
+}

@@ -26,7 +26,7 @@ func (c *Checker) onMemberConfirmed(n int, f *view.GroupMemberConfirmed) {
 	log, known := c.replayGroups(p, n, f.End)
 	generation, current := log.groups[f.Group], cmp.Or(log.consumerGroups.current(f.Group, f.Member.ID), log.orphans[f.Group][f.Member.ID])
 	if generation != nil && !f.Assigns {
-		c.noteUncommitted(p, n, f.Group, generation.RecordAt)
+		c.noteUncommitted(p, n, f, generation.RecordAt)
 	}
 	if why := whyOtherPlace(f, generation, current); known && why != "" {
 		c.r.g9.Fail(-1, c.now, p.where(f.End), "n%d, coordinator of %s in leader epoch %d, told member %q of group %q that it is in generation %d with %d partitions, but its log has %s",

@@ -53,7 +53,7 @@ func (c *Checker) note(n int, p *partition, w checks.Weakness) {
 	w = c.place(p, w)
 	w.Node = c.id(n)
 	if !slices.ContainsFunc(c.weaknesses, func(o checks.Weakness) bool {
-		return o.Kind == w.Kind && o.Node == w.Node && o.Part == w.Part && o.Group == w.Group && o.Txn == w.Txn && slices.Equal(o.Ranges, w.Ranges)
+		return o.Kind == w.Kind && o.Node == w.Node && o.Part == w.Part && o.Group == w.Group && o.Generation == w.Generation && o.Txn == w.Txn && slices.Equal(o.Ranges, w.Ranges)
 	}) {
 		c.weaknesses = append(c.weaknesses, w)
 	}

@@ -118,10 +118,32 @@ func (s *Saved) excuses(seen signs, lost bool, violations []checks.Violation) (l
 			}
 		}})
 	}
-	if i := slices.IndexFunc(violations, func(v checks.Violation) bool { return v.Rule == "G2" || v.Rule == "G4" || v.Rule == "G5" }); i >= 0 && seen.elections > 1 {
+	if reused := seen.reusedGenerations(s.history, violations); reused != nil {
 		list = append(list, excuse{"Kafka can use a generation of a classic group twice if its coordinator changes twice in a short time, and leaders have changed.", func(a *checks.Allowances) {
-			a.Weaknesses = append(a.Weaknesses, checks.Weakness{Kind: weakness.ReusedGeneration, At: violations[i].At.Add(-clock.Minute), Until: clock.Never})
+			a.Weaknesses = append(a.Weaknesses, reused...)
 		}})
+	}
+	return list
+}
+
+// reusedGenerations returns the generations that the groups with violations may have lost. One failover must precede such a
+// generation, and another must follow it. The metadata shows both late, and only in the partitions of the check.
+func (s signs) reusedGenerations(h *history.History, violations []checks.Violation) (list []checks.Weakness) {
+	const uncommitted = clock.Minute // longer than a follower stays in the ISR without fetching
+	for _, v := range violations {
+		if v.Seq < 0 || !weakness.ReusedGeneration.Excuses(v.Rule) {
+			continue
+		}
+		w := checks.Weakness{Kind: weakness.ReusedGeneration, Until: clock.Never, GroupNumber: h.At(v.Seq).Group}
+		for e := range h.Only(history.Assigned) {
+			if e.Seq <= v.Seq && e.Group == w.GroupNumber && e.Generation > w.Generation {
+				w.At, w.Generation = e.At, e.Generation
+			}
+		}
+		near := xslices.Filter(s.failovers, func(at clock.Instant) bool { return w.At.Add(-uncommitted) <= at && at <= w.At.Add(uncommitted) })
+		if w.Generation > 0 && len(near) > 1 && slices.Max(near) >= w.At {
+			list = append(list, w)
+		}
 	}
 	return list
 }

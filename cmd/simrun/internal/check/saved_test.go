@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
 	"trial/internal/report/timeline"
@@ -185,5 +186,22 @@ func TestUnreadRecordsAreLag(t *testing.T) {
 	})
 	if got, run := lag(), s.Stopped.Sub(s.Began).Ms(); got <= usual || got < run/2 {
 		t.Errorf("a run of %d ms has %d ms of lag with deliveries, and %d without", run, usual, got)
+	}
+}
+
+func TestOnlyFailoversAroundAGenerationExcuseItsReuse(t *testing.T) {
+	at := func(seconds int64) clock.Instant { return clock.Instant(0).Add(clock.Ms(1000 * seconds)) }
+	var h history.History
+	h.Add(history.Event{At: at(100), Kind: history.Assigned, Group: 1, Generation: 5})
+	h.Add(history.Event{At: at(110), Kind: history.CommitDone, Group: 1})
+	for elections, want := range map[[2]int64]bool{{99, 105}: true, {105, 105}: false, {90, 95}: false, {10, 105}: false, {200, 205}: false} {
+		var o Observed
+		for i, second := range elections {
+			o.Leaders = append(o.Leaders, timeline.Leader{Partition: int32(i), Leader: 1}, timeline.Leader{At: at(second), Partition: int32(i), Leader: 2, Epoch: 1})
+		}
+		got := o.signs().reusedGenerations(&h, []checks.Violation{{Rule: "G5", Seq: 1}})
+		if (got != nil) != want || want && (got[0].GroupNumber != 1 || got[0].Generation != 5) {
+			t.Errorf("elections at %v s: %+v", elections, got)
+		}
 	}
 }

@@ -93,8 +93,9 @@ func (w *watcher) note(now clock.Instant, m *kmsg.MetadataResponse) {
 // signs is what the metadata has shown of faults.
 type signs struct {
 	any        bool
-	elections  int  // changes of the leader of a partition
-	leaderless bool // a partition may have been without a leader
+	elections  int             // changes of the leader of a partition
+	failovers  []clock.Instant // when those were seen; one fault changes several leaders at once
+	leaderless bool            // a partition may have been without a leader
 }
 
 func (o *Observed) signs() signs {
@@ -107,7 +108,7 @@ func (o *Observed) signs() signs {
 			continue
 		}
 		if s.any = true; l.Leader >= 0 && (l.Leader != was.Leader || l.Epoch > was.Epoch+1) {
-			s.elections++
+			s.elections, s.failovers = s.elections+1, xslices.AppendNew(s.failovers, l.At)
 		}
 		s.leaderless = s.leaderless || l.Leader < 0 || l.Epoch > was.Epoch+1 || l.Epoch < 0 // a change may lie between two requests
 	}
