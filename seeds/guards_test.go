@@ -14,7 +14,7 @@ import (
 // unguardedFile lists the plans that only have to pass. The list may only get shorter.
 const (
 	unguardedFile = "testdata/unguarded.txt"
-	maxUnguarded  = 244
+	maxUnguarded  = 240
 )
 
 var (
