@@ -152,7 +152,7 @@ func (r *runner) mayAim(a attempt) bool {
 func (x *executor) aimAfter(passed *search.Outcome) (failed search.Attempt, ok bool) {
 	seed := ranOf(passed)
 	x.aimer.addSeed(seed.in, &seed.outcome, share(seed.in.index))
-	for seed.in.hasRepeats && x.ctx.Err() == nil {
+	for seed.in.hasRepeats && !x.isSingle && x.ctx.Err() == nil {
 		in, more := x.aimer.next()
 		if !more {
 			break

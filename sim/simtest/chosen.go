@@ -51,7 +51,7 @@ func (x *executor) chosen(seed uint64, choose func(service.Choices) faults.Sched
 	}
 	x.choices++
 	whole = x.asSeed(whole, x.choices-1)
-	whole.isLast = x.choices == firstSeeds
+	whole.isLast = x.choices >= firstSeeds
 	return append(list, whole)
 }
 
@@ -67,8 +67,6 @@ func (x *executor) tryKept() {
 // tryChosen continues the search with some inputs.
 func (x *executor) tryChosen(list []input) {
 	x.t.Helper()
-	if s := x.search; !s.Replays {
-		s.Seeds = search.Seeds{Count: len(list), Draw: func(i int) search.Attempt { return list[i].planned() }}
-	}
+	x.search.Seeds = search.Seeds{Count: len(list), Draw: func(i int) search.Attempt { return list[i].planned() }}
 	x.drive(func() { x.search.Run(x.ctx) })
 }

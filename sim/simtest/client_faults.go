@@ -13,12 +13,13 @@ import (
 )
 
 // clientFaults are the faults of "service K" in a plan of Run. Their times count from the start of the first service, and they
-// wait for their moments until Calm. So they hit the work of a service, however short or late that is.
+// wait for their moments until Calm, or the end of Config.FaultsFor. So they hit the work of a service, however short or late that is.
 type clientFaults struct {
 	list   faults.Schedule
 	begun  bool
 	calmed bool
-	origin clock.Instant // the start of the first service
+	waits  []clock.Duration // that scheduleClientFaults has added
+	origin clock.Instant    // the start of the first service
 
 	// Also for Live.
 	scheduled clock.Instant // the start of the latest fault phase that has them
@@ -54,10 +55,17 @@ func (c *Cluster) beginClientFaults() {
 
 func (c *Cluster) scheduleClientFaults(list faults.Schedule) {
 	for _, f := range list {
-		if f.Request.When != "" && f.Request.Within == 0 {
-			f.Request.Within = untilCalm
+		at, wait := c.clientFaults.origin.Add(clock.Duration(f.At)), untilCalm
+		if _, isDrawn := numberOf(f.Left[0]); isDrawn && c.runner.fixedPhase {
+			wait = c.cfg.faultPhase() - clock.Duration(at)
 		}
-		c.stage.At(c.clientFaults.origin.Add(clock.Duration(f.At)), func() { run.StrikeClient(c.stage, f) })
+		if wait <= 0 {
+			continue
+		} else if f.Request.When != "" && f.Request.Within == 0 {
+			f.Request.Within = wait
+			c.clientFaults.waits = xslices.AppendNew(c.clientFaults.waits, wait)
+		}
+		c.stage.At(at, func() { run.StrikeClient(c.stage, f) })
 	}
 }
 
@@ -66,7 +74,7 @@ func (x *clientFaults) occurred(f faults.Fault) faults.Fault {
 	if service.HitsService(f) {
 		x.until = max(x.until, f.At.Add(f.For))
 	}
-	if f.Request.Within == untilCalm {
+	if slices.Contains(x.waits, f.Request.Within) {
 		f.Request.Within = 0
 	}
 	return f

@@ -232,7 +232,7 @@ func (x *executor) runAndCompare(run *ran, a attempt) {
 	if !x.live && run.key() != "" && run.CutShort == 0 { // nothing can interrupt the second run
 		defer gotest.PrintAtTimeout(x.root, run.printed(0).String(), x.replayLine(run.in))()
 	}
-	isSample := run.in.twice && run.result.Events < manyEvents
+	isSample := run.in.twice && !x.isSingle && run.result.Events < manyEvents
 	if x.needsAllRules(&run.outcome) || x.repeats() && (isSample || run.key() != "") && !run.endsTest() {
 		x.compare(run, x.repeat(second, ""), a)
 	}

@@ -144,3 +144,19 @@ func TestFaultsFollowARealClient(t *testing.T) {
 		t.Errorf("faults %v, failures %v", o.script.story, o.fails)
 	}
 }
+
+func TestFaultsForConfinesTheFaultsOfServices(t *testing.T) {
+	r := newRunner(t.Name(), Config{Topics: orders, Brokers: 1, Faults: Crashes, FaultsFor: 5 * time.Second}, func(c *Cluster) {
+		c.Service("app", 1, func(p *Process) error {
+			c.RunFor(3 * time.Minute)
+			p.Sleep(time.Second)
+			return nil
+		})
+		c.RunFor(5 * time.Minute)
+	})
+	in := r.inputOf(1)
+	must(t, in.applyShrunk("1s kill service 1 before call for 1s"))
+	if o := r.run(in.attempt, nil, ""); len(o.struck()) != 1 || hasLateFault(o, "kill") {
+		t.Errorf("faults: %v", o.struck())
+	}
+}

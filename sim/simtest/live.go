@@ -303,7 +303,7 @@ func (s *lockedSource) Uint64() uint64 {
 // inBubble runs an attempt in a bubble of this process. It calls done with the outcome before the goroutines
 // of the test and its services have ended.
 func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, files artifacts, want string, done func(outcome)) {
-	given, noDeadline := a, r.cfg.Situations != "" && a.round.LiftsDeadline()
+	noDeadline := r.cfg.Situations != "" && a.round.LiftsDeadline()
 	a.plan, a.round = a.shapedPlan(), a.round.WithoutShape()
 	rec := files.record(&opts)
 	opts.Margin, opts.Screened = true, a.screened
@@ -341,7 +341,7 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 			c.followWork(a)
 			rec.beforeCrash(c, a.plan)
 		})
-		o := r.play(t, c, want, r.beginCase(given))
+		o := r.play(t, c, want, r.beginCase())
 		rec.write(c, a.plan, &o)
 		done(o)
 	})

@@ -81,7 +81,7 @@ func (o *outcome) followsLoss(i int) bool { return i == 1 && o.key() == lossless
 func (r *runner) aimed(a attempt, o *outcome, isSample bool) (attempt, bool) {
 	d := o.Durability
 	isDue := isSample || d.Margin.Copies == 1
-	if !a.aims || !isDue || a.plan.Mode != plan.Lossless || o.key() != "" || o.skipped || !r.repeats() {
+	if !a.aims || r.isSingle || !isDue || a.plan.Mode != plan.Lossless || o.key() != "" || o.skipped || !r.repeats() {
 		return a, false
 	}
 	var ok bool

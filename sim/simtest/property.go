@@ -77,10 +77,12 @@ const mostEmptyCases = 100
 // caseCall is what a call of gen.Run keeps from one case to the next.
 type caseCall struct {
 	*executor
-	key      [2]int
-	hasDraws bool                 // in some case
-	latest   attempt              // its latest run, which rapid repeats if the case fails
-	known    map[string][]outcome // by property.Case.Before; rapid's shrinker often draws the same values again
+	key       [2]int
+	hasBegun  bool                 // the regression cases have run
+	discarded int                  // the latest cases in a row
+	hasDraws  bool                 // in some case
+	latest    attempt              // the run that rapid repeats if the case fails
+	known     map[string][]outcome // by property.Case.Before; rapid's shrinker often draws the same values again
 }
 
 func (r *runner) callOf(c *property.Case) *caseCall {
@@ -92,7 +94,7 @@ func (r *runner) callOf(c *property.Case) *caseCall {
 	if c.Repeats {
 		c.Replay = call.drawn.Replay
 	}
-	call.runner, r.call, r.own = r, i+1, call
+	call.runner, r.call = r, i+1
 	return call
 }
 
@@ -111,13 +113,13 @@ func runCase(c property.Case) (property.Outcome, error) {
 		r.prepare(c.Test)
 	}
 	call := r.callOf(&c)
-	list := call.chosen(c.Seed, c.Faults, c.IsStored)
+	in := call.chosen(c.Seed, c.Faults, c.IsStored)[0]
 	if c.Exact != nil {
-		list = []input{r.exactly(c.Exact.Seed, c.Exact.Faults)}
+		in = r.exactly(c.Exact.Seed, c.Exact.Faults)
 	}
 	switch {
-	case list[0].err != nil:
-		return property.Outcome{}, list[0].err
+	case in.err != nil:
+		return property.Outcome{}, in.err
 	case c.Wanted:
 		r.call = childOrder().Call
 		r.asChild(t)
@@ -131,9 +133,9 @@ func runCase(c property.Case) (property.Outcome, error) {
 	case c.Repeats || call.failure != nil:
 		o = call.again()
 	case c.Begin == nil || gotest.IsFuzzWorker():
-		return call.onlyOnce(list[len(list)-1].attempt), nil
+		return call.onlyOnce(in.attempt), nil
 	default:
-		o = call.try(t, list)
+		o = call.try(t, in)
 	}
 	if o.skipped && !o.Discarded && !r.live { // by the testing.T, which means the whole test
 		t.Skip(strings.Join(o.output, "\n"))
@@ -143,6 +145,8 @@ func runCase(c property.Case) (property.Outcome, error) {
 	if f := call.failure; f != nil && o.key() == f.was.key() {
 		out.Failed = true
 		out.Text, _, _ = strings.Cut(escape.Text(o.printed(0).String()), "\n") // the report follows rapid's
+	} else if call.discards() {
+		out.Empty = true
 	} else if out.Empty = o.skipped || o.key() == "" && o.lacksRecords(); o.key() == "" {
 		o.output = nil
 		out.Text = o.passText()
@@ -150,19 +154,33 @@ func runCase(c property.Case) (property.Outcome, error) {
 	return out, nil
 }
 
-// try adds the inputs of a new case to the search, and returns the failure or the last run.
-func (call *caseCall) try(t *testing.T, list []input) outcome {
+// The property may check variables that the function has set. After several runs they are wrong, so such a case ends at the call,
+// and rapid doesn't count it. After mostDiscarded of them, a case has no repeats.
+const mostDiscarded = 2
+
+func (call *caseCall) discards() bool {
+	if call.discarded++; call.caseRuns <= 1 || call.isSingle {
+		call.discarded = 0
+	}
+	return call.discarded > 0
+}
+
+// try adds the input of a new case to the search, and returns the failure or the last run.
+func (call *caseCall) try(t *testing.T, in input) outcome {
 	t.Helper()
-	x, hadFailed := call.executor, t.Failed()
-	x.seeds, x.told, call.latest = selectSeeds(t, x.cfg), &ran{}, list[len(list)-1].attempt
-	list[len(list)-1].hasDraws = x.drawn.HasDraws
-	isFirst := !x.inline
-	if isFirst {
-		x.inline = true
+	x, hadFailed, isStored := call.executor, t.Failed(), call.drawn.IsStored || call.drawn.Exact != nil
+	x.seeds, x.told, x.inline, in.hasDraws = selectSeeds(t, x.cfg), &ran{}, true, x.drawn.HasDraws
+	if given, replays := x.replayed(t); replays && !isStored {
+		in, isStored = given, true
+	}
+	call.latest, x.isSingle = in.attempt, isStored || call.discarded == mostDiscarded
+	if !isStored && !call.hasBegun {
+		call.hasBegun = true
 		x.tryKept()
 	}
-	if !isFirst || !x.search.Replays {
-		x.tryChosen(list)
+	x.tryChosen([]input{in})
+	if x.choices == 1 && in.final && x.failure == nil && x.told.missed() != "" {
+		x.printWarning(t, "this replay does not prove a fix, because "+x.told.missed()+"; run the whole test")
 	}
 	call.hasDraws = call.hasDraws || x.drawn.HasDraws || len(x.told.Words) > 0
 	switch f := x.failure; {
@@ -241,23 +259,36 @@ func (r *runner) onlyOnce(a attempt) property.Outcome {
 var shrinkLonger = sync.OnceFunc(func() { gotest.SetDefault("rapid.shrinktime", cmp.Or(os.Getenv("RAPID_SHRINKTIME"), "2m")) })
 
 // beginCase precedes a run in this process. Its result takes over what the function has told rapid.
-func (r *runner) beginCase(a attempt) (end func(*Cluster)) {
+func (r *runner) beginCase() (end func(*Cluster)) {
 	if r.drawn == nil || r.drawn.Begin == nil {
 		return func(*Cluster) {}
 	}
-	if r.own.failure == nil {
-		r.own.latest = a
-	}
+	r.caseRuns++
 	ending := r.drawn.Begin()
 	return func(c *Cluster) {
 		e := ending(c.exit.panicked)
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		c.seen.Draws, c.seen.Words, c.seen.DrawLog, c.seen.Discarded = e.Draws, e.Words, e.Output, e.Skipped
-		if c.exit.panicked = nil; e.Skipped {
-			c.fails, c.exit.skipped = nil, true
-		} else if e.Failure != "" {
-			c.fails = []failure{{"rapid " + c.exit.at, c.now(), e.Failure}}
+		if e.Skipped || e.Failure != "" { // rapid ends a function with a panic
+			c.fails = slices.DeleteFunc(c.fails, func(f failure) bool { return f.key == panicKey+c.exit.at })
 		}
+		if c.exit.panicked = nil; e.Failure != "" {
+			c.fails = append(c.fails, failure{"rapid " + c.exit.at, c.now(), strings.TrimSpace(e.Failure)})
+		}
+		c.seen.Draws, c.seen.Words, c.seen.DrawLog, c.seen.Discarded = e.Draws, e.Words, e.Output, e.Skipped && len(c.fails) == 0
+		c.exit.skipped = c.exit.skipped || c.seen.Discarded
 	}
+}
+
+// withCleanups is the function of Run, followed by the cleanups that it gives to rapid. They may check that run.
+func (r *runner) withCleanups(c *Cluster) error {
+	if r.drawn != nil {
+		take := laterCleanups(r.drawn.Rapid)
+		defer func() {
+			for _, f := range take() {
+				defer f()
+			}
+		}()
+	}
+	return r.fn(c)
 }

@@ -103,8 +103,11 @@ type runner struct {
 
 	*totals
 	drawn *property.Case // nil unless rapid has chosen the run
-	own   *caseCall      // of that case
-	test  testing.TB     // see reportTo; may be nil
+	// Only for such a case: its runs in this process so far, and whether a pass must take only one.
+	caseRuns int
+	isSingle bool
+
+	test testing.TB // see reportTo; may be nil
 
 	// Only for Live.
 	live    bool
@@ -309,7 +312,7 @@ func (r *runner) simulate(a attempt, trace io.Writer, files artifacts, want stri
 		opts.Margin, opts.Screened = true, a.screened
 		c.open(a, opts)
 		plays := len(c.fails) == 0 && c.stage.Err() == nil
-		endCase := r.beginCase(a)
+		endCase := r.beginCase()
 		defer func() {
 			if plays {
 				c.ending()
@@ -324,7 +327,7 @@ func (r *runner) simulate(a attempt, trace io.Writer, files artifacts, want stri
 		if plays {
 			c.clock = newRunClock(c)
 			defer c.enterScope("", &c.scope)()
-			c.play(r.fn)
+			c.play(r.withCleanups)
 		}
 	}()
 	if blocked := c.awaitRun(done); blocked != nil {
@@ -463,10 +466,13 @@ func (c *Cluster) panicked(p any) {
 // panicRule is violated by a program that panics.
 const panicRule = "ASSERT"
 
+// panicKey begins the key of a panic in the function or a service. Its position follows.
+const panicKey = "panic "
+
 // ending records how the function ended.
 func (c *Cluster) ending() {
 	if e := &c.exit; e.panicked != nil {
-		c.failed(failure{"panic " + e.at, c.now(), fmt.Sprintf("%s: panic: %v", e.at, e.panicked)})
+		c.failed(failure{panicKey + e.at, c.now(), fmt.Sprintf("%s: panic: %v", e.at, e.panicked)})
 	}
 }
 

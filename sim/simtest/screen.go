@@ -20,7 +20,7 @@ func (c Config) testsBrokers() bool { return c.Engine != nil || c.Mutant != "" |
 // mayScreen is false once so many runs have needed a repeat that screening costs more than it saves.
 func (r *runner) mayScreen() bool {
 	const tolerated = 3
-	return !r.cfg.testsBrokers() && r.repeats() && r.screening.repeated.Load() < tolerated+r.screening.runs.Load()/8
+	return !r.cfg.testsBrokers() && r.repeats() && !r.isSingle && r.screening.repeated.Load() < tolerated+r.screening.runs.Load()/8
 }
 
 // needsAllRules reports whether a run was screened, and has a failure, a warning or a sign of loss.

@@ -27,8 +27,8 @@ import (
 //
 // A fault can only strike while main is calling into this package. To let one fall between two accesses to your own
 // state, use [Cluster.Transaction], or call [Process.Sleep] at each access. Most random faults wait for an injection
-// point until Calm: a "call" (Effects.Add, Process.Sleep or Transaction), or a "commit" that covers a new record. In a
-// plan, their times are relative to the start of the first service.
+// point until Calm or the end of Config.FaultsFor: a "call" (Effects.Add, Process.Sleep or Transaction), or a "commit"
+// that covers a new record. In a plan, their times are relative to the start of the first service.
 //
 // The instances and the test function take turns, so they need no locks. main must not start goroutines, and may block
 // only in this package's methods. [Run] describes what package time, log.Fatal and the testing.T do there.

@@ -16,14 +16,17 @@ import (
 	"trial/sim/simtest/internal/property"
 )
 
-// Run runs a simtest.Run or simtest.Live test function once, as part of a rapid property:
+// Run runs a simtest.Run or simtest.Live test function as part of a rapid property:
 //
 //	rapid.Check(t, func(t *rapid.T) { gen.Run(t, cfg, payments) })
 //
 // rapid chooses a seed, which has the faults and aimed repeats that it has in simtest.Run, and adds up to eight faults.
 // Config.Situations is ignored. The function may draw its own values from t, and gets the same ones in each run of a
-// case. Trial shrinks the faults of a failure and saves a regression case. rapid then shrinks your draws, and saves them
-// with those faults in testdata/rapid. A run without any records is skipped, unless Config.Idle is set.
+// case. Put your assertions inside it: a case with several runs is skipped when they have passed, so the code after
+// the call sees no repeats. A run without any records is skipped, too, unless Config.Idle is set.
+//
+// Trial shrinks the faults of a failure and saves a regression case. rapid then shrinks your draws, and saves them with
+// those faults in testdata/rapid. Under rapid.MakeFuzz a run has only the added faults, so prefer simtest.Fuzz.
 //
 // Trial repeats the draws through rapid's private fields. If your rapid version lacks those, a case has only one run,
 // and a Live function, which runs in a child process, fails the test. Draw only in the test function's goroutine. rapid.MakeFuzz
