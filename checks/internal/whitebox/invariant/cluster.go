@@ -181,9 +181,6 @@ func (c *Checker) admission(p *partition, was *registration) {
 			continue
 		}
 		c.r.w9.Evaluated++
-		if r.admittedEarly != 0 && r.admittedEarly == b.incarnation {
-			r.admitted = b.epoch
-		}
 		if r.admitted != b.epoch && !c.f.Excuse(r.misplaced, "W9") {
 			c.r.w9.Fail(-1, c.now, []string{p.name, nodeName(m)}, "n%d %s (partition epoch %d), but since its unclean shutdown it has not fetched up to the high watermark and the start of the leader epoch (broker epoch %d)",
 				m, p.admittedAs(was, m), p.reg.partitionEpoch, b.epoch)
@@ -236,6 +233,11 @@ func (c *Checker) onBroker(n int, f *view.BrokerRegistered) {
 		b.unclean = b.registered && b.crashed && !b.stopped && !f.Clean
 		b.doubtful = b.registered && !f.Clean
 		b.crashed, b.stopped, b.unopened = false, false, false
+		for _, p := range c.parts { // an earlier catch-up of this process counts even if the process crashes before it joins the ISR
+			if has(p.reg.replicas, f.ID) && b.incarnation != 0 && p.rep(c.node(f.ID)).admittedEarly == b.incarnation {
+				p.rep(c.node(f.ID)).admitted = f.Epoch
+			}
+		}
 	} else if f.Incarnation != b.incarnID {
 		c.r.w8.Fail(-1, c.now, nil, "two incarnations of n%d have the same broker epoch %d (metadata offset %d)", f.ID, f.Epoch, f.Offset)
 	}

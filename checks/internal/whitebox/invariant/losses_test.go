@@ -473,7 +473,7 @@ func TestCrashAfterACleanShutdown(t *testing.T) {
 
 // A restarted broker fetches without a broker epoch while it waits for its old session to expire.
 func TestAFollowerMayCatchUpBeforeItRegisters(t *testing.T) {
-	events := func(fetches bool) func(w *world) {
+	events := func(fetches, restarts bool) func(w *world) {
 		return func(w *world) {
 			w.isr(1, 0, 1, 3)
 			w.killAndStart(2)
@@ -483,11 +483,16 @@ func TestAFollowerMayCatchUpBeforeItRegisters(t *testing.T) {
 			}
 			w.broker(2, 60, true, false)
 			w.broker(2, 60, false, false)
+			if restarts {
+				w.killAndStart(2)
+				w.fact(2, view.LogOpened{TP: tp})
+			}
 			w.isr(1, 0, 1, 2, 3)
 		}
 	}
 	run(t, []testCase{
-		{name: "it has fetched", events: events(true)},
-		{name: "W9 it has not", want: []string{"W9"}, events: events(false)},
+		{name: "it has fetched", events: events(true, false)},
+		{name: "the controller doesn't know of its next crash yet", events: events(true, true)},
+		{name: "W9 it has not", want: []string{"W9"}, events: events(false, false)},
 	})
 }
