@@ -30,9 +30,9 @@ type knownAim struct {
 	tries int      // with that base
 }
 
-// share returns the work of the repeats that the seed with an index pays for, in percent of its own. It is about 100 over the default
+// share returns the work of the repeats that the seed with an index pays for, in percent of its own. It is about 75 over the default
 // seeds, and then falls, because few aims are new by then.
-func share(index int) int64 { return 4 + 12_000/int64(index+6)/int64(index+6) }
+func share(index int) int64 { return 2 + 10_000/int64(index+6)/int64(index+6) }
 
 // After firstSeeds, or all of a shorter test, leastAims must have been tried if there are so many gaps, whatever they cost.
 const firstSeeds, leastAims = 20, 24

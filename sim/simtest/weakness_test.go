@@ -286,3 +286,23 @@ func TestADelayedHeartbeatOfAServiceIsBlamedOnKafka(t *testing.T) {
 		bills.AtLeastOnce(c.Acked("orders"))
 	})
 }
+
+// Random faults reassign partitions too, so no design avoids an ELR whose only member has been removed.
+func TestARemovedELRMemberUnderRandomFaultsIsAFinding(t *testing.T) {
+	cfg := Config{Brokers: 5, Topics: []Topic{{Name: "orders", Replicas: 2}}, Set: map[string]string{"min.insync.replicas": "2"}, Faults: Unbounded, Limit: time.Minute}
+	r := newRunner(t.Name(), cfg, func(c *Cluster) {
+		at := func(now time.Duration) { c.RunFor(now - c.Now()) }
+		c.Must(c.Reassign("orders", 0, "n1", "n2"))
+		at(25 * time.Second)
+		c.Must(c.Reassign("orders", 0, "n3", "n4"))
+		at(30 * time.Second)
+		_ = c.CancelReassignment("orders", 0) // without the faults it has completed
+		at(time.Minute)
+		c.Calm()
+	})
+	in := r.inputOf(1)
+	must(t, in.applyShrunk("10s power n2 for 30s; 10s stop n4 for 30s; 35s power n1 for 1s"))
+	if o := r.repeatWhole(in.attempt); !r.isFinding(in.attempt, &o, r.repeatWhole) {
+		t.Errorf("failures: %v, weaknesses: %v", o.fails, o.Weaknesses)
+	}
+}

@@ -86,7 +86,7 @@ var table = []Row{
 		Helps:  "repair a failed log directory before you start its broker",
 	},
 	{
-		Kind: RemovedELRMember, Case: "X", Excuses: []Excuse{in(Replica, "W2 W3 W4"), in(Partition, "V3 V4")}, Avoidable: true,
+		Kind: RemovedELRMember, Case: "X", Excuses: []Excuse{in(Replica, "W2 W3 W4"), in(Partition, "V3 V4")},
 		Effect: "a replica that a reassignment removes stays in the ELR, where it can block an election, or win one with an empty log",
 		Helps:  "reassign a partition only while its ISR is full",
 	},
