@@ -34,8 +34,8 @@ type knownAim struct {
 // seeds, and then falls, because few aims are new by then.
 func share(index int) int64 { return 2 + 10_000/int64(index+6)/int64(index+6) }
 
-// After firstSeeds, or all of a shorter test, leastAims must have been tried if there are so many gaps, whatever they cost.
-const firstSeeds, leastAims = 20, 24
+// A large seed pays only for paidEvents. After firstSeeds, or all of a shorter test, up to mostBasic basic aims run whatever they cost.
+const paidEvents, firstSeeds, mostBasic = manyEvents / 3, 20, 24
 
 // add takes the aims of a run that has passed. It replaces a base that has been tried, which varies the seed and the earlier faults.
 func (e *aimer) add(base attempt, cause aimKey, found []aim) {
@@ -82,7 +82,7 @@ func (e *aimer) addSeed(in input, o *outcome, share int64) {
 			k.base = nil
 		}
 	}
-	e.seed, e.seedEvents, e.credit = in, o.result.Events, e.credit+o.result.Events*share/100
+	e.seed, e.seedEvents, e.credit = in, o.result.Events, e.credit+min(o.result.Events, paidEvents)*share/100
 	e.needsCalm = o.Services > 0 && (e.needsCalm || hasDraws || e.runs == 0 || in.index%100 == 0)
 	e.add(in.attempt, aimKey{}, o.aims)
 }
@@ -102,26 +102,27 @@ func (e *aimer) cost(k *knownAim) int {
 	return cost + earlier
 }
 
+func (e *aimer) isDue(k *knownAim) bool {
+	return e.seed.isLast && e.runs < mostBasic && k.isBasic && len(k.base.plan.Faults) == 0 && e.tries[k.class] == 0
+}
+
 // next returns a repeat, if the seeds have paid for one.
 func (e *aimer) next() (in input, ok bool) {
 	var best []*knownAim
 	for _, k := range e.list {
 		switch {
-		case k.base == nil:
+		case k.base == nil, e.credit <= 0 && !e.isDue(k):
 		case best == nil || e.cost(k) < e.cost(best[0]):
 			best = append(best[:0], k)
 		case e.cost(k) == e.cost(best[0]):
 			best = append(best, k)
 		}
 	}
-	isDue := e.seed.isLast && e.runs < leastAims && slices.ContainsFunc(best, func(k *knownAim) bool {
-		return k.rank == 1 && k.class.gap != gap{} && e.tries[k.class] == 0
-	})
 	in = input{name: e.seed.name, attempt: e.seed.attempt}
 	switch {
 	case e.needsCalm && (e.runs == 0 || e.credit >= 3*e.seedEvents): // some must remain for faults
 		e.needsCalm, in.plan.Faults, in.repeatsFaults = false, nil, false
-	case e.needsCalm, best == nil, e.credit <= 0 && !isDue:
+	case e.needsCalm, best == nil:
 		return in, false
 	default:
 		k := best[e.random.Pick(len(best))]

@@ -22,7 +22,9 @@ type aim struct {
 	aimKey
 	class aimKey // shared by the aims that nearly always have the same effect
 	rank  int    // 1 for those that find the most bugs; see aimer.cost
-	draw  func(*engine.Stream) faults.Schedule
+	// isBasic marks a handover, and a kill or pause between two steps of the work on a batch.
+	isBasic bool
+	draw    func(*engine.Stream) faults.Schedule
 }
 
 type aimKey struct {
@@ -32,7 +34,7 @@ type aimKey struct {
 
 // otherAim returns an aim without a gap.
 func otherAim(what string, rank int, draw func(*engine.Stream) faults.Schedule) aim {
-	return aim{aimKey{what: what}, aimKey{what: what}, rank, draw}
+	return aim{aimKey: aimKey{what: what}, class: aimKey{what: what}, rank: rank, draw: draw}
 }
 
 // aimAt returns the aim for a fault at the visits of a gap.
@@ -57,6 +59,8 @@ func aimAt(g gap, f faults.Fault, visits []visit) aim {
 		a.rank = 3
 	case m.When == faults.After && m.Kind != faults.FetchRequest && f.Action != faults.Kill: // it holds up no step
 		a.rank = 3
+	case m.When == faults.Before && !g.afterPoll:
+		a.isBasic = (f.Action == faults.Kill || f.Action == faults.Pause) && (!g.inPoll || m.Kind == faults.SendRequest)
 	}
 	return a
 }

@@ -42,7 +42,9 @@ func (c *Cluster) handovers() (list []aim) {
 				faults.Fault{At: start, Action: faults.Stop, Left: target, For: max(join.Sub(start), clock.Millisecond)},
 				faults.Fault{At: join.Add(clock.Second), Action: faults.Stop, Left: target, Request: worked, For: c.beyondSession(machine)}) // a static member doesn't leave
 		}
-		list = append(list, otherAim("handover "+s.name, 1, func(*engine.Stream) faults.Schedule { return stops }))
+		a := otherAim("handover "+s.name, 1, func(*engine.Stream) faults.Schedule { return stops })
+		a.isBasic = true
+		list = append(list, a)
 	}
 	return list
 }

@@ -17,10 +17,10 @@ import (
 
 // gap is an injection point of a service, whenever and in whichever instance it is reached.
 type gap struct {
-	moment   faults.RequestFault
-	from, to uint64 // the latest step and, at a call, the one before it
-	inPoll   bool   // that step is a poll
-	after    aftermath
+	moment            faults.RequestFault
+	from, to          uint64 // the latest step and, at a call, the one before it
+	inPoll, afterPoll bool   // whether each of these is a poll
+	after             aftermath
 }
 
 // aftermath is the latest fault before a gap. The code that starts a service also recovers it, but then finds other state.
@@ -55,9 +55,9 @@ type stepLog struct {
 
 // trail is the part of a stepLog for one instance.
 type trail struct {
-	from, to uint64
-	inPoll   bool
-	recent   []reached // within the latest millisecond of the plan
+	from, to          uint64
+	inPoll, afterPoll bool
+	recent            []reached // within the latest millisecond of the plan
 	// left is a gap after a step. If the next step follows at once, the gap before that one is the same.
 	left *reached
 }
@@ -86,7 +86,7 @@ func (c *Cluster) noteStep() {
 	var stack [12]uintptr // enough to tell steps apart that go through the same helper function
 	runtime.Callers(2, stack[:])
 	t := &c.thread.replica.trail
-	t.from, t.to, t.inPoll = t.to, maphash.Comparable(stepSeed, stack), false
+	t.from, t.afterPoll, t.to, t.inPoll = t.to, t.inPoll, maphash.Comparable(stepSeed, stack), false
 }
 
 // noteMoment records that an instance is at an injection point.
@@ -97,7 +97,7 @@ func (c *Cluster) noteMoment(r *replica, moment faults.RequestFault) {
 	}
 	x := reached{gap{moment: moment, to: t.to, inPoll: t.inPoll}, visit{machine: r.name, at: clock.Instant(clock.Ms(max(now.Sub(origin)-1, 0).Ms()))}, now}
 	if moment.Kind == faults.CallRequest { // a client sends its requests in the background, whatever its service did earlier
-		x.from = t.from
+		x.from, x.afterPoll = t.from, t.afterPoll
 	}
 	x.after = aftermath{log.latest.Fault.Action, slices.Contains(log.latest.Nodes, r.name)}
 	for len(t.recent) > 0 && t.recent[0].now < origin.Add(clock.Duration(x.at)) {

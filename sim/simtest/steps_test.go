@@ -95,15 +95,17 @@ func TestOneSeedAimsBetweenTheStepsOfAService(t *testing.T) {
 	}
 }
 
-// firstOfDefault returns the first failure of the default seeds, without their random faults.
-func firstOfDefault(t *testing.T, cfg Config, fn func(*Cluster)) *ran {
+// firstAimedFailure runs the default seeds without their random faults. Those make a seed cost twice as much, which pays for repeats.
+func firstAimedFailure(t *testing.T, cfg Config, fn func(*Cluster)) *ran {
 	x := newRunner(t.Name(), cfg, fn).newExecutor(t)
 	x.seeds.Count = x.cfg.Seeds
 	x.planRuns()
 	for i := range x.seeds.Count {
 		in := x.search.Seeds.Draw(i).Own.(input)
 		in.plan.Faults = nil
-		if a, found := x.aimAfter(x.Run(x.ctx, in.planned())); found {
+		passed := x.Run(x.ctx, in.planned())
+		ranOf(passed).result.Events *= 2
+		if a, found := x.aimAfter(passed); found {
 			return ranOf(x.Run(x.ctx, a))
 		}
 	}
@@ -119,7 +121,7 @@ func sendSlowly(c *Cluster, shop *Producer, n int) Records {
 }
 
 func TestASecondFaultIsAimedAtRecoveryCode(t *testing.T) {
-	got := firstOfDefault(t, Config{Topics: orders, Brokers: 1, Faults: Crashes, Limit: 2 * time.Minute}, func(c *Cluster) {
+	got := firstAimedFailure(t, Config{Topics: orders, Brokers: 1, Faults: Crashes, Limit: 2 * time.Minute}, func(c *Cluster) {
 		paid, inbox := c.Effects("paid"), map[string]bool{}
 		c.Service("pay", 1, func(p *Process) error {
 			for _, id := range slices.Sorted(maps.Keys(inbox)) {
@@ -147,7 +149,7 @@ func TestASecondFaultIsAimedAtRecoveryCode(t *testing.T) {
 
 func TestAPauseIsAimedAfterAPoll(t *testing.T) {
 	cfg := Config{Topics: []Topic{{Name: "orders", Partitions: 2}, {Name: "bills"}}, Brokers: 1, Faults: Crashes}
-	got := firstOfDefault(t, cfg, func(c *Cluster) {
+	got := firstAimedFailure(t, cfg, func(c *Cluster) {
 		c.Service("billing", 2, func(p *Process) error {
 			in, out := p.GroupConsumer("billing", "orders", Earliest, ManualCommit, NewProtocol), p.TransactionalProducer(p.Name())
 			for {
@@ -170,7 +172,7 @@ func TestAPauseIsAimedAfterAPoll(t *testing.T) {
 }
 
 func TestALongPartitionShowsAStaleRead(t *testing.T) {
-	got := firstOfDefault(t, Config{Topics: []Topic{{Name: "orders"}}, Faults: Everywhere}, func(c *Cluster) {
+	got := firstAimedFailure(t, Config{Topics: []Topic{{Name: "orders"}}, Faults: Everywhere}, func(c *Cluster) {
 		shop, part := c.Producer("shop"), TopicPartition{Topic: "orders"}
 		c.Service("status", 1, func(p *Process) error {
 			for in := p.Consumer(); !c.Holds(shop.Settled()); p.Sleep(time.Second) {
