@@ -5,6 +5,7 @@ import (
 
 	"trial/engine"
 	"trial/faults"
+	"trial/internal/service"
 	"trial/internal/service/search"
 )
 
@@ -160,6 +161,7 @@ func (x *executor) aimAfter(passed *search.Outcome) (failed search.Attempt, ok b
 		}
 		a := x.inputFor(in.planned()).attempt
 		a.screened, a.hasty = !x.cfg.testsBrokers(), x.mayScreen()
+		a.sparesBrokers = a.screened && !slices.ContainsFunc(a.plan.Faults, func(f faults.Fault) bool { return !service.HitsService(f) })
 		o := x.repeat(a, "")
 		if x.aimer.addRepeat(in, &o); o.key() != "" {
 			in.recordsSteps = false

@@ -79,6 +79,7 @@ type Cluster struct {
 	replicas      map[string]*replica
 	commits       []commitCall
 	steps         *stepLog // nil unless the run records them
+	sparesBrokers bool     // see attempt
 	stoppedFaults bool     // Calm has done so
 
 	mu       sync.Mutex // guards the fields below

@@ -88,6 +88,9 @@ func (s *Stage) Closed(client string) bool {
 // NodeName returns the name of a node.
 func (s *Stage) NodeName(id engine.NodeID) string { return s.run.NodeName(id) }
 
+// EventsSoFar returns the number of events that a run has had.
+func EventsSoFar(s *Stage) int64 { return int64(s.run.Events()) }
+
 // Hash returns the hash of the trace so far.
 func (s *Stage) Hash() uint64 { return s.run.Hash() }
 
