@@ -227,7 +227,6 @@ func (x *executor) repeatLeft(f *testing.F, name string, hasFailed bool) {
 	quick.hasty = hasFailed && !r.live // the worker has waited in full
 	o := r.once(f, quick)
 	r.nameUnsimulated(f, a, &o)
-	in.repeatsFaults = len(o.script.repeated) > 0
 	if r.isFinding(a, &o, func(control attempt) outcome { return r.once(f, control) }) {
 		x.tellFinding(f, x.judged(in.planned(), &ran{in: in, outcome: o}))
 	} else if o.key() != "" {

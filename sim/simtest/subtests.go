@@ -175,7 +175,9 @@ func (x *executor) failed(judged *search.Outcome) {
 	isStorable := x.isStorable(in, o)
 	defer x.announce(t, &in, o)()
 	small, how := x.shrinkFirst(&in, judged, func(a attempt) outcome { return x.runForReport(t, input{attempt: a}) })
-	small = x.rerunForReport(t, in, small, o)
+	if small = x.rerunForReport(t, in, small, o); len(small.script.repeated) == 0 { // the plan alone gives the same run
+		in.repeatsFaults = false
+	}
 	if isInterrupted := how.runs < 0 || how.runs > 0 && small == o; isStorable && !(isInterrupted && in.stored != "") {
 		in.stored = x.store(t, in.attempt, small)
 	}
