@@ -12,7 +12,7 @@ import (
 	"trial/tools/storedplans"
 )
 
-// otherPlans provoke the weaknesses that have no plan weaknesses/NAME.plan. Most also run on Apache Kafka.
+// otherPlans names the plan that triggers a weakness, if that is not weaknesses/NAME.plan. Most also run on Apache Kafka.
 var otherPlans = map[weakness.Kind]string{
 	weakness.MissingMarker:       "kafka/loss-t",
 	weakness.CompactedMarker:     "kafka/loss-t-compacted-marker",

@@ -15,7 +15,7 @@ import (
 	"trial/sim/cluster/run"
 )
 
-// claim is what the brief summary calls checked, not checked or waived. It is checked only if each of its rules has checked something.
+// claim is a guarantee in the summary of a pass, such as "exactly-once". It is listed as checked only if each of its rules was evaluated.
 type claim struct {
 	words string
 	rules []string

@@ -31,11 +31,12 @@ type knownAim struct {
 	tries int      // with that base
 }
 
-// share returns the work of the repeats that the seed with an index pays for, in percent of its own. It is about 75 over the default
-// seeds, and then falls, because few aims are new by then.
+// share returns the budget for repeats that a seed adds, in percent of its own events. It averages 75 over the default seeds, and
+// then falls, because few faults are untried by then.
 func share(index int) int64 { return 2 + 10_000/int64(index+6)/int64(index+6) }
 
-// A large seed pays only for paidEvents. After firstSeeds, or all of a shorter test, up to mostBasic basic aims run whatever they cost.
+// At most paidEvents of a seed count towards the budget for repeats, so large tests stay quick. After firstSeeds seeds, or the last
+// one of a shorter test, the untried faults with aim.isBasic run even without budget, up to mostBasic repeats in all.
 const paidEvents, firstSeeds, mostBasic = manyEvents / 3, 20, 24
 
 // add takes the aims of a run that has passed. It replaces a base that has been tried, which varies the seed and the earlier faults.
@@ -161,7 +162,7 @@ func (x *executor) aimAfter(passed *search.Outcome) (failed search.Attempt, ok b
 		}
 		a := x.inputFor(in.planned()).attempt
 		a.screened, a.hasty = !x.cfg.testsBrokers(), x.mayScreen()
-		a.sparesBrokers = a.screened && !slices.ContainsFunc(a.plan.Faults, func(f faults.Fault) bool { return !service.HitsService(f) })
+		a.skipsFinalChecks = a.screened && !slices.ContainsFunc(a.plan.Faults, func(f faults.Fault) bool { return !service.HitsService(f) })
 		o := x.repeat(a, "")
 		if x.aimer.addRepeat(in, &o); o.key() != "" {
 			in.recordsSteps = false

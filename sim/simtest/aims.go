@@ -22,7 +22,8 @@ type aim struct {
 	aimKey
 	class aimKey // shared by the aims that nearly always have the same effect
 	rank  int    // 1 for those that find the most bugs; see aimer.cost
-	// isBasic marks a handover, and a kill or pause between two steps of the work on a batch.
+	// isBasic marks the faults that even a one-seed test tries: a kill or pause while a service processes polled records, and
+	// a rebalance that moves partitions away from an instance and back.
 	isBasic bool
 	draw    func(*engine.Stream) faults.Schedule
 }

@@ -67,20 +67,20 @@ type Cluster struct {
 	outages       []rounds.Ended // under the faults that have stayed
 
 	// Only for Run.
-	scope         atomic.Pointer[scope] // of the test function
-	clock         *runClock             // nil if package time stays real
-	over          atomic.Bool           // see failIfOver
-	realClock     atomic.Pointer[verdict.Shortfall]
-	threads       []*thread
-	thread        *thread // that has its turn; nil if the test function or the simulation has
-	halted        bool    // no thread continues
-	stepping      bool    // the simulation runs
-	clientFaults  clientFaults
-	replicas      map[string]*replica
-	commits       []commitCall
-	steps         *stepLog // nil unless the run records them
-	sparesBrokers bool     // see attempt
-	stoppedFaults bool     // Calm has done so
+	scope            atomic.Pointer[scope] // of the test function
+	clock            *runClock             // nil if package time stays real
+	over             atomic.Bool           // see failIfOver
+	realClock        atomic.Pointer[verdict.Shortfall]
+	threads          []*thread
+	thread           *thread // that has its turn; nil if the test function or the simulation has
+	halted           bool    // no thread continues
+	stepping         bool    // the simulation runs
+	clientFaults     clientFaults
+	replicas         map[string]*replica
+	commits          []commitCall
+	steps            *stepLog // nil unless the run records them
+	skipsFinalChecks bool     // see attempt
+	stoppedFaults    bool     // Calm has done so
 
 	mu       sync.Mutex // guards the fields below
 	script   script

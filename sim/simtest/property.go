@@ -154,8 +154,8 @@ func runCase(c property.Case) (property.Outcome, error) {
 	return out, nil
 }
 
-// The property may check variables that the function has set. After several runs they are wrong, so such a case ends at the call,
-// and rapid doesn't count it. After mostDiscarded of them, a case has no repeats.
+// Code after gen.Run may assert on variables that the test function has set, which several runs would corrupt. So a case with
+// several runs is skipped once they pass. After mostDiscarded such cases in a row, the next one runs only once.
 const mostDiscarded = 2
 
 func (call *caseCall) discards() bool {
@@ -165,7 +165,7 @@ func (call *caseCall) discards() bool {
 	return call.discarded > 0
 }
 
-// try adds the input of a new case to the search, and returns the failure or the last run.
+// try runs a new rapid case with its repeats. It returns the shrunk failure, or else the last run.
 func (call *caseCall) try(t *testing.T, in input) outcome {
 	t.Helper()
 	x, hadFailed, isStored := call.executor, t.Failed(), call.drawn.IsStored || call.drawn.Exact != nil
@@ -179,8 +179,8 @@ func (call *caseCall) try(t *testing.T, in input) outcome {
 		x.tryKept()
 	}
 	x.tryChosen([]input{in})
-	if x.choices == 1 && in.final && x.failure == nil && x.told.missed() != "" {
-		x.printWarning(t, "this replay does not prove a fix, because "+x.told.missed()+"; run the whole test")
+	if x.choices == 1 && in.final && x.failure == nil {
+		x.warnIfMissed(x.told)
 	}
 	call.hasDraws = call.hasDraws || x.drawn.HasDraws || len(x.told.Words) > 0
 	switch f := x.failure; {

@@ -134,9 +134,9 @@ type attempt struct {
 	aims       bool          // a pass may be repeated with a power failure; see aimed
 	references references
 
-	screened      bool // see screen.go
-	sparesBrokers bool // a repeat whose faults hit only services; if the function has none either, the final checks are left out
-	recordsSteps  bool // see steps.go
+	screened         bool // see screen.go
+	skipsFinalChecks bool // a repeat whose faults hit only services needs no final read, unless the test function injects faults too
+	recordsSteps     bool // see steps.go
 
 	rerun promise.Rerun // see runner.explained
 	hasty bool          // it does without sequence.LastWait, so a run without haste must confirm its failure
@@ -374,7 +374,7 @@ func (c *Cluster) finish(want string) outcome {
 		return outcome{skipped: true, output: c.exit.skipText, seen: seen{Draws: c.seen.Draws, Discarded: c.seen.Discarded}}
 	} else if c.stepping || len(c.fails) > 0 && c.fails[0].key == want { // the first means that the function has ended inside an event
 		c.stage.Abandon()
-	} else if c.sparesBrokers && c.script.count == 0 && c.stage.Err() == nil {
+	} else if c.skipsFinalChecks && c.script.count == 0 && c.stage.Err() == nil {
 		o.result.Events = run.EventsSoFar(c.stage)
 		c.stage.Abandon()
 	} else {
@@ -402,7 +402,7 @@ func (r *runner) cluster(a attempt) *Cluster {
 	return &Cluster{
 		topicNames: xslices.Map(r.cfg.Topics, func(t Topic) string { return t.Name }),
 		cfg:        r.cfg, seed: a.plan.Seed, brokers: a.plan.BrokerNames(), rng: rand.New(rand.NewPCG(a.plan.Seed, 1)), script: script{skip: a.skip, limits: a.sizes, waiting: map[string]string{}}, where: locator(r.dirs), sink: r.sink,
-		runner: r, tolerance: a.tolerance, dirs: r.dirs, references: a.references, replicas: map[string]*replica{}, hasty: a.hasty, sparesBrokers: a.sparesBrokers,
+		runner: r, tolerance: a.tolerance, dirs: r.dirs, references: a.references, replicas: map[string]*replica{}, hasty: a.hasty, skipsFinalChecks: a.skipsFinalChecks,
 		seen: seen{Screened: a.screened},
 	}
 }

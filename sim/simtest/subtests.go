@@ -138,8 +138,8 @@ func (x *executor) tellPass(judged *search.Outcome) {
 	if run.differs != "" {
 		x.leaveOut(t, "determinism", run.differs)
 	}
-	if why := run.missed(); why != "" && x.search.Replays && in.replay == "" {
-		x.printWarning(t, "this replay does not prove a fix, because "+why+"; run the whole test")
+	if x.search.Replays && in.replay == "" {
+		x.warnIfMissed(run)
 	}
 	if len(judged.Met.Accepted) > 0 {
 		state = overview.Known
@@ -156,6 +156,14 @@ func (x *executor) tellPass(judged *search.Outcome) {
 		w.headline, w.details = promise.Lines(strings.Join(o.survey.Misplaced, "\n"))
 		x.misplaced = true
 		x.tellWarning(t, w)
+	}
+}
+
+// warnIfMissed warns if a replay has passed only because its faults no longer strike.
+func (x *executor) warnIfMissed(replay *ran) {
+	x.t.Helper()
+	if why := replay.missed(); why != "" {
+		x.printWarning(x.t, "this replay does not prove a fix, because "+why+"; run the whole test")
 	}
 }
 
