@@ -3,9 +3,7 @@ package checks
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"trial/checks/history"
@@ -15,12 +13,11 @@ import (
 
 // Violation reports that a rule does not hold. It is printed for the user.
 type Violation struct {
-	Rule    string        // "L3", "W12"
-	Seq     int64         // the history event that showed it; -1 if no client observed it
-	At      clock.Instant // time of that event
-	Reason  string        // one sentence
-	Objects []string      // partitions, offsets or nodes: "t-0@41", "n2"
-	Events  []string      // the few events that contradict each other
+	Rule   string        // "L3", "W12"
+	Seq    int64         // the history event that showed it; -1 if no client observed it
+	At     clock.Instant // time of that event
+	Reason string        // one sentence
+	Events []string      // the few events that contradict each other
 
 	// What the violation is about. A field is empty, 0 or, for Offset, -1 if the checker does not know it.
 	Partition string // such as t-0
@@ -46,32 +43,18 @@ type Value struct {
 	Record    int64  // offset of the record in a log that has the right value, or -1
 }
 
-var (
-	partitionObject = regexp.MustCompile(`^(.+-[0-9]+)(?:@(-?[0-9]+))?$`)
-	groupObject     = regexp.MustCompile(`^group ([0-9]+)$`)
-	nodeObject      = regexp.MustCompile(`^n([0-9]+)$`)
-	clientObject    = regexp.MustCompile(`^client ([0-9]+)$`)
-)
+// Subject is what a violation is about. Checkers set the fields that they know, which are those of Violation.
+type Subject struct {
+	Partition        string
+	Offset           *int64 // nil for the whole partition
+	Node, Client     int32
+	Group, Txn, Fact string
+	Value            Value
+}
 
-// locate sets the fields that the objects name.
-func (v *Violation) locate() {
-	v.Offset = -1
-	for _, o := range v.Objects {
-		if m := partitionObject.FindStringSubmatch(o); m != nil && v.Partition == "" {
-			v.Partition = m[1]
-			if offset, err := strconv.ParseInt(m[2], 10, 64); err == nil {
-				v.Offset = offset
-			}
-		} else if m := groupObject.FindStringSubmatch(o); m != nil {
-			v.Group = "g" + m[1]
-		} else if m := nodeObject.FindStringSubmatch(o); m != nil && v.Node == 0 {
-			n, _ := strconv.ParseInt(m[1], 10, 32)
-			v.Node = int32(n)
-		} else if m := clientObject.FindStringSubmatch(o); m != nil {
-			n, _ := strconv.ParseInt(m[1], 10, 32)
-			v.Client = int32(n)
-		}
-	}
+// AtOffset returns an offset of a partition as the subject of a violation.
+func AtOffset(partition string, offset int64) *Subject {
+	return &Subject{Partition: partition, Offset: &offset}
 }
 
 // String returns the violation as one line, with its events indented below.
@@ -107,26 +90,22 @@ type Rule struct {
 	final *Evaluation
 }
 
-// Fail records a violation of r. The sentence is formatted only if the violation is kept.
-func (r *Rule) Fail(seq int64, at clock.Instant, objects []string, format string, args ...any) {
-	r.FailWith(seq, at, objects, nil, format, args...)
+// Fail records a violation of r. Its subject may be nil. The sentence is formatted only if the violation is kept.
+func (r *Rule) Fail(seq int64, at clock.Instant, about *Subject, format string, args ...any) {
+	r.FailWith(seq, at, about, nil, format, args...)
 }
 
 // FailWith is Fail with the contradicting events.
-func (r *Rule) FailWith(seq int64, at clock.Instant, objects, events []string, format string, args ...any) {
-	r.As("").FailWith(seq, at, objects, events, format, args...)
+func (r *Rule) FailWith(seq int64, at clock.Instant, about *Subject, events []string, format string, args ...any) {
+	r.As("").FailWith(seq, at, about, events, format, args...)
 }
 
 func (r *Rule) fail(v Violation, format string, args ...any) {
 	if r.final != nil {
 		return
 	}
-	if r.of.Explain != nil {
-		where := v
-		where.locate()
-		if r.of.Excuse(r.of.Explain(r.Name, where.Partition), r.Name) {
-			return
-		}
+	if r.of.Explain != nil && r.of.Excuse(r.of.Explain(r.Name, v.Partition), r.Name) {
+		return
 	}
 	r.Failed++
 	r.of.anyFailed = true
@@ -135,7 +114,6 @@ func (r *Rule) fail(v Violation, format string, args ...any) {
 		return
 	}
 	v.Rule, v.Reason = r.Name, fmt.Sprintf(format, args...)
-	v.locate()
 	if r.of.Complete != nil {
 		r.of.Complete(&v)
 	}
@@ -165,8 +143,8 @@ func (r *Rule) keepByKind(v Violation, format string) {
 
 // Findings collects the rules of a checker. The zero Findings is ready to use.
 type Findings struct {
-	// Complete, if not nil, is called with each violation that is kept, and sets the fields that its objects do
-	// not name.
+	// Complete, if not nil, is called with each violation that is kept, and sets the fields that all violations of
+	// the checker share.
 	Complete func(*Violation)
 	// Explain, if not nil, returns the weakness that has taken effect where a rule is violated in a partition, or "".
 	Explain func(rule, partition string) weakness.Kind

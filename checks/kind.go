@@ -19,13 +19,17 @@ type RuleKind struct {
 func (r *Rule) As(code string) RuleKind { return RuleKind{r, code} }
 
 // Fail is Rule.Fail for this kind.
-func (k RuleKind) Fail(seq int64, at clock.Instant, objects []string, format string, args ...any) {
-	k.FailWith(seq, at, objects, nil, format, args...)
+func (k RuleKind) Fail(seq int64, at clock.Instant, about *Subject, format string, args ...any) {
+	k.FailWith(seq, at, about, nil, format, args...)
 }
 
 // FailWith is Rule.FailWith for this kind.
-func (k RuleKind) FailWith(seq int64, at clock.Instant, objects, events []string, format string, args ...any) {
-	k.rule.fail(Violation{Code: k.code, Seq: seq, At: at, Objects: objects, Events: events}, format, args...)
+func (k RuleKind) FailWith(seq int64, at clock.Instant, about *Subject, events []string, format string, args ...any) {
+	s := cmp.Or(about, &Subject{})
+	k.rule.fail(Violation{
+		Code: k.code, Seq: seq, At: at, Events: events, Partition: s.Partition, Offset: *cmp.Or(s.Offset, new(int64(-1))),
+		Node: s.Node, Client: s.Client, Group: s.Group, Txn: s.Txn, Fact: s.Fact, Value: s.Value,
+	}, format, args...)
 }
 
 var verb = regexp.MustCompile(`%[a-z]`)

@@ -11,9 +11,9 @@ func TestAFrequentViolationOfADescribedEngineHidesNoOther(t *testing.T) {
 		t.Error("a difference fails")
 	}
 	for i := range 3 * keepPerRule {
-		f.Rule("L3").As("missing").Fail(1, 1, []string{"t-0"}, "offset %d is lost", i)
+		f.Rule("L3").As("missing").Fail(1, 1, &Subject{Partition: "t-0"}, "offset %d is lost", i)
 	}
-	f.Rule("L3").Fail(2, 2, []string{"t-0"}, "a duplicate is lost")
+	f.Rule("L3").Fail(2, 2, &Subject{Partition: "t-0"}, "a duplicate is lost")
 	list := f.Violations()
 	if !f.Fails() || len(list) != 3 || list[1].Repeats != 3*keepPerRule-1 || list[1].Kind() != "missing" {
 		t.Errorf("kept: %v", list)

@@ -155,11 +155,10 @@ func (c *Checker) span(r *Request) []*state {
 
 // fail reports a violation by the response to a request.
 func (c *Checker) fail(rule *checks.Rule, r *Request, now clock.Instant, details []string, format string, args ...any) {
-	broker := fmt.Sprintf("n%d", r.node.id)
 	from, to := c.bounds(r)
 	span := fmt.Sprintf("the deciding node had applied the metadata up to offset %d", from)
 	if to != from {
 		span += fmt.Sprintf(" at the arrival, and up to %d at the response", to)
 	}
-	rule.FailWith(-1, now, []string{broker}, append(details, span), "%s of %s on %s: %s %s", r.API, r.Client, broker, r.Principal, fmt.Sprintf(format, args...))
+	rule.FailWith(-1, now, &checks.Subject{Node: int32(r.node.id)}, append(details, span), "%s of %s on n%d: %s %s", r.API, r.Client, r.node.id, r.Principal, fmt.Sprintf(format, args...))
 }

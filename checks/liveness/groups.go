@@ -1,10 +1,10 @@
 package liveness
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
+	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/weakness"
 )
@@ -80,7 +80,8 @@ func (c *Checker) groupsComplete(v *View) stall {
 	}
 	for i := range v.Groups {
 		if s := c.groupComplete(v, &v.Groups[i]); s.why != "" {
-			return stall{s.code, "group " + v.Groups[i].Name + ": " + s.why}
+			s.about.Group = v.Groups[i].Name
+			return stallOf(s.code, s.about, "group %s: %s", s.about.Group, s.why)
 		}
 	}
 	return stall{}
@@ -101,12 +102,12 @@ func (c *Checker) groupComplete(v *View, g *Group) stall {
 		switch {
 		case g.impaired != 0:
 		case c.f.Described && m.Generation <= 0 && !rejected:
-			return stall{"no-member", fmt.Sprintf("client %d has not become a member", m.Client)}
+			return stallOf("no-member", checks.Subject{Client: m.Client}, "client %d has not become a member", m.Client)
 		case c.f.Described: // its members need not share one number
 		case m.Generation <= 0 && (!rejected || newest == 0):
-			return stall{"old-generation", fmt.Sprintf("client %d is not a member", m.Client)}
+			return stallOf("old-generation", checks.Subject{Client: m.Client}, "client %d is not a member", m.Client)
 		case m.Generation < newest && !rejected:
-			return stall{"old-generation", fmt.Sprintf("client %d is in generation %d, but the latest generation is %d", m.Client, m.Generation, newest)}
+			return stallOf("old-generation", checks.Subject{Client: m.Client}, "client %d is in generation %d, but the latest generation is %d", m.Client, m.Generation, newest)
 		}
 	}
 	for i := range v.Partitions {
@@ -128,11 +129,11 @@ func (c *Checker) groupComplete(v *View, g *Group) stall {
 			continue
 		case g.impaired != 0 && c.read[g.Name+" "+p.Name]:
 		case readers == 0 && (c.f.Described || g.impaired != 0): // this has other causes than two owners, so it is another kind of failure
-			return stall{"no-owner", fmt.Sprintf("%s has no owner in generation %d", p.Name, newest)}
+			return stallOf("no-owner", checks.Subject{Partition: p.Name}, "%s has no owner in generation %d", p.Name, newest)
 		case readers != 1 && g.impaired == 0:
-			return stall{"two-owners", fmt.Sprintf("%s has %d owners in generation %d", p.Name, readers, newest)}
+			return stallOf("two-owners", checks.Subject{Partition: p.Name}, "%s has %d owners in generation %d", p.Name, readers, newest)
 		case position < c.backlog[p.Name].end && !p.AfterLoss && !c.read[g.Name+" "+p.Name] && !(outdated && c.f.Excuse(weakness.DeletedTopic, "V7")) && !c.f.Excuse(p.Withheld, "V7"):
-			return stall{"behind", fmt.Sprintf("it has read %s only up to offset %d, but the high watermark was %d when all faults had ended", p.Name, position, c.backlog[p.Name].end)}
+			return stallOf("behind", checks.Subject{Partition: p.Name}, "it has read %s only up to offset %d, but the high watermark was %d when all faults had ended", p.Name, position, c.backlog[p.Name].end)
 		}
 		c.read[g.Name+" "+p.Name] = true // the next reader may start again at the committed offset
 	}

@@ -16,7 +16,6 @@ package liveness
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -166,16 +165,14 @@ type rule struct {
 }
 
 // stall is why a rule does not hold, as a code (see checks.Rule.As) and a sentence. It is zero if the rule holds.
-type stall struct{ code, why string }
+type stall struct {
+	code, why string
+	about     checks.Subject
+}
 
-// coded gives one code to all sentences of a condition.
-func coded(code string, whyNot func(*View) string) func(*View) stall {
-	return func(v *View) stall {
-		if why := whyNot(v); why != "" {
-			return stall{code, why}
-		}
-		return stall{}
-	}
+// stallOf returns a stall with a formatted sentence.
+func stallOf(code string, about checks.Subject, format string, args ...any) stall {
+	return stall{code, fmt.Sprintf(format, args...), about}
 }
 
 // moveNote is when a partition's high watermark last moved, or was equal to the log end offset.
@@ -206,10 +203,10 @@ func New(heal clock.Instant, t checks.Timeouts) *Checker {
 	add := func(name string, due clock.Instant, holds func(*View) stall) {
 		c.rules = append(c.rules, rule{counter: c.f.Rule(name), due: due, holds: holds})
 	}
-	add("V1", c.due.V1, coded("controller", oneController))
-	add("V2", c.due.V2, coded("fenced", allUnfenced))
-	add("V3", c.due.V3, coded("no-leader", allLed))
-	add("V4", c.due.V4, coded("not-in-sync", c.allInSync))
+	add("V1", c.due.V1, oneController)
+	add("V2", c.due.V2, allUnfenced)
+	add("V3", c.due.V3, allLed)
+	add("V4", c.due.V4, c.allInSync)
 	add("V5", c.due.V5, c.progress)
 	c.v8, c.v10, c.v18 = c.f.Rule("V8"), c.f.Rule("V10"), c.f.Rule("V18")
 	return c
@@ -248,7 +245,7 @@ func (c *Checker) Observe(v *View) {
 		}
 		if why != "" && !r.reported {
 			r.reported = true
-			r.counter.As(found.code).FailWith(-1, v.At, objects(v, why), stalled, "%s, %v after all faults ended (limit: %v)", why, v.At.Sub(c.heal), r.due.Sub(c.heal))
+			r.counter.As(found.code).FailWith(-1, v.At, &found.about, stalled, "%s, %v after all faults ended (limit: %v)", why, v.At.Sub(c.heal), r.due.Sub(c.heal))
 		}
 	}
 	c.operations(v)
@@ -259,35 +256,13 @@ func (c *Checker) Observe(v *View) {
 	c.lastHolds = len(stalled) == 0 && len(v.Open) == 0 && !c.stalled && !waits && replicated && tried
 }
 
-var (
-	words  = regexp.MustCompile(`[\w.-]*\w`)
-	client = regexp.MustCompile(`\bclient [0-9]+`)
-)
-
-// objects returns the first partition, node, group and client that a sentence names.
-func objects(v *View, why string) []string {
-	var part, node, group string
-	for _, w := range words.FindAllString(why, -1) {
-		if part == "" && slices.ContainsFunc(v.Partitions, func(p Partition) bool { return p.Name == w }) {
-			part = w
-		}
-		if number, ok := strings.CutPrefix(w, "g"); ok && slices.ContainsFunc(v.Groups, func(g Group) bool { return g.Name == w }) {
-			group = "group " + number
-		}
-		if node == "" && slices.ContainsFunc(v.Nodes, func(n Node) bool { return fmt.Sprintf("n%d", n.ID) == w }) {
-			node = w
-		}
-	}
-	return slices.DeleteFunc([]string{part, node, group, client.FindString(why)}, func(o string) bool { return o == "" })
-}
-
 // operations checks V8: every client operation completes within the longest client timeout.
 func (c *Checker) operations(v *View) {
 	c.v8.Evaluated++
 	for _, o := range v.Open {
 		since := max(o.Invoked, c.heal)
 		if limit := since.Add(c.t.LongestClient + c.t.Slack); v.At > limit && c.v8.Failed < 8 {
-			c.v8.As("open-operation").Fail(-1, v.At, []string{fmt.Sprintf("client %d", o.Client)}, "operation %d of client %d (%s), invoked at %v, is not completed %v after all faults ended",
+			c.v8.As("open-operation").Fail(-1, v.At, &checks.Subject{Client: o.Client}, "operation %d of client %d (%s), invoked at %v, is not completed %v after all faults ended",
 				o.ID, o.Client, o.What, o.Invoked, v.At.Sub(c.heal))
 		}
 	}
@@ -323,7 +298,7 @@ func (c *Checker) leaderChanges(v *View) {
 		}
 		if n.changes > allowed && !n.reported {
 			n.reported = true
-			c.v10.Fail(-1, v.At, []string{p.Name}, "the leader of %s changed %d times after all faults had ended, up to leader epoch %d", p.Name, n.changes, p.LeaderEpoch)
+			c.v10.Fail(-1, v.At, &checks.Subject{Partition: p.Name}, "the leader of %s changed %d times after all faults had ended, up to leader epoch %d", p.Name, n.changes, p.LeaderEpoch)
 		}
 		n.epoch = p.LeaderEpoch
 		c.leaders[p.Name] = n
@@ -331,61 +306,61 @@ func (c *Checker) leaderChanges(v *View) {
 }
 
 // oneController is V1: one node is the active controller, and all others agree.
-func oneController(v *View) string {
+func oneController(v *View) stall {
 	active := int32(-1)
 	for i := range v.Nodes {
 		if n := &v.Nodes[i]; n.Up && n.Active {
 			if active >= 0 {
-				return fmt.Sprintf("n%d and n%d are both the active controller", active, n.ID)
+				return stallOf("controller", checks.Subject{Node: active}, "n%d and n%d are both the active controller", active, n.ID)
 			}
 			active = n.ID
 		}
 	}
 	if active < 0 {
-		return "no node is the active controller"
+		return stall{code: "controller", why: "no node is the active controller"}
 	}
 	for i := range v.Nodes {
 		if n := &v.Nodes[i]; n.Up && n.Controller != active {
-			return fmt.Sprintf("n%d has n%d as active controller, but the active controller is n%d", n.ID, n.Controller, active)
+			return stallOf("controller", checks.Subject{Node: n.ID}, "n%d has n%d as active controller, but the active controller is n%d", n.ID, n.Controller, active)
 		}
 	}
-	return ""
+	return stall{}
 }
 
 // allUnfenced is V2: every node is up, and every broker is registered and unfenced.
-func allUnfenced(v *View) string {
+func allUnfenced(v *View) stall {
 	for i := range v.Nodes {
 		switch n := &v.Nodes[i]; {
 		case !n.Up:
-			return fmt.Sprintf("n%d is not up", n.ID)
+			return stallOf("fenced", checks.Subject{Node: n.ID}, "n%d is not up", n.ID)
 		case n.NoBroker:
 		case !n.Registered:
-			return fmt.Sprintf("n%d is not registered", n.ID)
+			return stallOf("fenced", checks.Subject{Node: n.ID}, "n%d is not registered", n.ID)
 		case !n.Unfenced:
-			return fmt.Sprintf("n%d is fenced", n.ID)
+			return stallOf("fenced", checks.Subject{Node: n.ID}, "n%d is fenced", n.ID)
 		}
 	}
-	return ""
+	return stall{}
 }
 
 // allLed is V3: every partition has a leader, unless it may be without one. The metadata of the
 // brokers need not be up to date, because every commit changes it.
-func allLed(v *View) string {
+func allLed(v *View) stall {
 	for i := range v.Partitions {
 		if p := &v.Partitions[i]; p.Leader < 0 && !p.MayBeOffline {
-			return fmt.Sprintf("%s has no leader (leader epoch %d, ISR %v)", p.Name, p.LeaderEpoch, p.ISR)
+			return stallOf("no-leader", checks.Subject{Partition: p.Name}, "%s has no leader (leader epoch %d, ISR %v)", p.Name, p.LeaderEpoch, p.ISR)
 		}
 	}
-	return ""
+	return stall{}
 }
 
 // allInSync is V4: every replica is in the ISR, the ELR is empty, and an idle partition is
 // committed to its end. A high watermark below the log end offset is wrong only if it stops:
 // batches of clients may still be in progress. A replica that repairs damage or catches up has more
 // time.
-func (c *Checker) allInSync(v *View) string {
+func (c *Checker) allInSync(v *View) stall {
 	c.repairing = false
-	first := ""
+	var first stall
 	for i := range v.Partitions { // all of them, because each keeps its progress for the next view
 		first = cmp.Or(first, c.inSync(&v.Partitions[i], v.At))
 	}
@@ -393,7 +368,7 @@ func (c *Checker) allInSync(v *View) string {
 }
 
 // inSync is allInSync for one partition.
-func (c *Checker) inSync(p *Partition, at clock.Instant) string {
+func (c *Checker) inSync(p *Partition, at clock.Instant) stall {
 	last, known := c.moved[p.Name]
 	if !known || last.hw != p.HW || p.HW == p.LEO || last.atEnd {
 		last = moveNote{p.HW, at, p.HW == p.LEO}
@@ -406,15 +381,15 @@ func (c *Checker) inSync(p *Partition, at clock.Instant) string {
 	case len(p.ISR) != len(p.Replicas) && c.catchesUp(p, at):
 		c.repairing = true
 	case len(p.ISR) != len(p.Replicas):
-		return fmt.Sprintf("the ISR of %s is %v, but its replicas are %v", p.Name, p.ISR, p.Replicas)
+		return stallOf("not-in-sync", checks.Subject{Partition: p.Name}, "the ISR of %s is %v, but its replicas are %v", p.Name, p.ISR, p.Replicas)
 	case slices.ContainsFunc(p.ELR, func(id int32) bool {
 		return slices.Contains(p.Replicas, id) || !c.f.Excuse(weakness.RemovedELRMember, "V4")
 	}):
-		return fmt.Sprintf("%s still has eligible leader replicas %v", p.Name, p.ELR)
+		return stallOf("not-in-sync", checks.Subject{Partition: p.Name}, "%s still has eligible leader replicas %v", p.Name, p.ELR)
 	case p.Idle && p.HW != p.LEO && at.Sub(last.at) >= c.t.ReplicaLag+c.t.Retries:
-		return fmt.Sprintf("the high watermark of %s stays at %d, but the log end offset is %d", p.Name, p.HW, p.LEO)
+		return stallOf("not-in-sync", checks.Subject{Partition: p.Name}, "the high watermark of %s stays at %d, but the log end offset is %d", p.Name, p.HW, p.LEO)
 	}
-	return ""
+	return stall{}
 }
 
 // catchesUp reports whether a replica outside the ISR gets closer to the end of the log. With a slow
@@ -455,6 +430,7 @@ const markerRetry = 30 * clock.Second
 func (c *Checker) progress(v *View) stall {
 	var produce, fetch string // the parts of the code
 	var idle []string
+	var first checks.Subject
 	c.stalled = false
 	for i := range v.Partitions {
 		p := &v.Partitions[i]
@@ -477,6 +453,7 @@ func (c *Checker) progress(v *View) stall {
 				c.stalled = true
 			} else {
 				produce = "produce"
+				first.Partition, first.Client = cmp.Or(first.Partition, p.Name), cmp.Or(first.Client, client.Client)
 				idle = append(idle, fmt.Sprintf("no produce request of client %d to %s has succeeded", client.Client, p.Name))
 			}
 		}
@@ -485,10 +462,10 @@ func (c *Checker) progress(v *View) stall {
 			if p.CommittedOnly && v.At >= c.due.V5 && v.At < c.due.V5.Add(c.t.Transaction+markerRetry) {
 				c.stalled = true
 			} else {
-				fetch = "fetch"
+				fetch, first.Partition = "fetch", cmp.Or(first.Partition, p.Name)
 				idle = append(idle, "no fetch request for "+p.Name+" has succeeded")
 			}
 		}
 	}
-	return stall{strings.Trim(produce+"-"+fetch, "-"), strings.Join(idle, ", ")}
+	return stall{strings.Trim(produce+"-"+fetch, "-"), strings.Join(idle, ", "), first}
 }

@@ -106,7 +106,7 @@ func (m *Minority) Observe(v *View) (over bool) {
 	why := found.why
 	switch {
 	case why != "" && v.At >= due:
-		m.v17.As(found.code).FailWith(-1, v.At, objects(v, why), m.causes(v), "no progress for %v while %s, which the cluster must tolerate: %s", v.At.Sub(c.heal), m.outage.Text, why)
+		m.v17.As(found.code).FailWith(-1, v.At, &found.about, m.causes(v), "no progress for %v while %s, which the cluster must tolerate: %s", v.At.Sub(c.heal), m.outage.Text, why)
 	case why != "" || c.stalled || v.At < c.heal.Add(leastObserved):
 		return false
 	}
@@ -160,7 +160,7 @@ func (m *Minority) extraTime(recordsStall bool) (extra clock.Duration) {
 func (m *Minority) writers() stall {
 	for _, id := range m.outage.Writers {
 		if !m.of(id).wrote {
-			return stall{"no-send", fmt.Sprintf("client %d has sent no record", id)}
+			return stallOf("no-send", checks.Subject{Client: id}, "client %d has sent no record", id)
 		}
 	}
 	return stall{}
@@ -185,9 +185,9 @@ func (m *Minority) groups(v *View) stall {
 		switch {
 		case s.why != "" || all.committed:
 		case all.transacts:
-			s = stall{"no-transaction", "group " + g.Name + " has committed no transaction"}
+			s = stallOf("no-transaction", checks.Subject{Group: g.Name}, "group %s has committed no transaction", g.Name)
 		case all.processed:
-			s = stall{"no-commit", "group " + g.Name + " has committed no offset"}
+			s = stallOf("no-commit", checks.Subject{Group: g.Name}, "group %s has committed no offset", g.Name)
 		}
 	}
 	return s
@@ -197,7 +197,7 @@ func (m *Minority) groups(v *View) stall {
 func (m *Minority) causes(v *View) []string {
 	down := func(id int32) bool { return slices.Contains(m.outage.Nodes, id) }
 	left := &View{Nodes: xslices.Filter(v.Nodes, func(n Node) bool { return !down(n.ID) }), Partitions: v.Partitions}
-	list := []string{oneController(left), allUnfenced(left), allLed(left)}
+	list := []string{oneController(left).why, allUnfenced(left).why, allLed(left).why}
 	if p := xslices.Find(v.Partitions, func(p *Partition) bool { return down(p.Leader) || slices.ContainsFunc(p.ISR, down) }); p != nil && p.Leader >= 0 {
 		list = append(list, fmt.Sprintf("%s still has the leader n%d and the ISR %v", p.Name, p.Leader, p.ISR))
 	}

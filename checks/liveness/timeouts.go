@@ -3,6 +3,7 @@ package liveness
 import (
 	"fmt"
 
+	"trial/checks"
 	"trial/clock"
 )
 
@@ -62,7 +63,7 @@ func (c *Checker) timeouts(v *View) (pending bool) {
 		case w.To == 0 && v.At < due:
 			pending = pending || w.From < c.heal
 		case (w.To == 0 || w.To >= due) && c.v18.Failed == 0:
-			c.v18.As(string(w.Kind)).Fail(-1, v.At, []string{fmt.Sprint("client ", w.Client)}, "client %d %s, although all faults had ended %v earlier",
+			c.v18.As(string(w.Kind)).Fail(-1, v.At, &checks.Subject{Client: w.Client}, "client %d %s, although all faults had ended %v earlier",
 				w.Client, w.outcome(), due.Sub(c.heal))
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/view"
 	"trial/internal/xslices"
@@ -14,7 +15,7 @@ import (
 func (c *Checker) checkAssignment(now clock.Instant, node int32, f *view.GroupTargetAssigned) {
 	c.g13.Evaluated++
 	if flaw := assignmentFlaw(f); flaw != "" {
-		c.g13.Fail(-1, now, []string{f.Group, fmt.Sprint("n", node)}, "in epoch %d of group %q, the assignor %s of n%d %s", f.Epoch, f.Group, f.Assignor, node, flaw)
+		c.g13.Fail(-1, now, &checks.Subject{Group: f.Group, Node: node}, "in epoch %d of group %q, the assignor %s of n%d %s", f.Epoch, f.Group, f.Assignor, node, flaw)
 	}
 }
 

@@ -214,7 +214,6 @@ func (c *Checker) least(name string) (least int64) {
 
 // fail reports a violation by the response of x.
 func (x *exchange) fail(r *checks.Rule, format string, args ...any) {
-	node := fmt.Sprint("n", x.node)
 	what := fmt.Sprintf(format, args...)
 	kind := x.key.Name() // the name of the client must not make another kind
 	if r == x.r2 {       // its values may be words, such as codecs
@@ -222,8 +221,8 @@ func (x *exchange) fail(r *checks.Rule, format string, args ...any) {
 	} else if checks.ClassOf(r.Name) == checks.Difference {
 		kind += " with " + phrase.WithoutValues(what)
 	}
-	r.As(kind).Fail(-1, x.now, []string{node, fmt.Sprint("client ", x.client)}, "%s answered %s v%d of %s with %s",
-		node, x.key.Name(), x.version, x.cfg.ClientName(x.client), what)
+	r.As(kind).Fail(-1, x.now, &checks.Subject{Node: x.node, Client: x.client}, "n%d answered %s v%d of %s with %s",
+		x.node, x.key.Name(), x.version, x.cfg.ClientName(x.client), what)
 }
 
 // require evaluates a rule.

@@ -1,10 +1,9 @@
 package responses
 
 import (
-	"fmt"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks"
 	"trial/checks/internal/pace"
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
@@ -66,7 +65,7 @@ func (c *Checker) checkWait(now clock.Instant, node int32, f *view.RequestWaited
 	}
 	c.v16.Evaluated++
 	if min(clock.Ms(f.WaitedMs), n.UsualFor(now)) > limit {
-		c.v16.Fail(-1, now, []string{fmt.Sprint("n", node)}, "n%d left a %s request of %q without a response for %d ms, but may wait only %d ms (%s)",
+		c.v16.Fail(-1, now, &checks.Subject{Node: node}, "n%d left a %s request of %q without a response for %d ms, but may wait only %d ms (%s)",
 			node, kmsg.NameForKey(f.Key), f.Client, f.WaitedMs, ms, what)
 	}
 }

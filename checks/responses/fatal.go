@@ -1,12 +1,12 @@
 package responses
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks"
 	"trial/clock"
 	"trial/internal/wire"
 )
@@ -39,7 +39,7 @@ func (c *Checker) OnFatal(f Fatal) {
 	if f.Configured || c.corrupted || mayHaveRaced && slices.ContainsFunc(lostPlace, func(e *kerr.Error) bool { return e.Code == f.Code }) {
 		return
 	}
-	c.r7.As(wire.ErrorName(f.Code)).Fail(-1, f.At, []string{fmt.Sprint("client ", f.Client)},
+	c.r7.As(wire.ErrorName(f.Code)).Fail(-1, f.At, &checks.Subject{Client: f.Client},
 		"%s gave up after a fatal error that no fault or setting explains: %v", c.cfg.ClientName(f.Client), f.Err)
 }
 

@@ -1,7 +1,6 @@
 package znodes
 
 import (
-	"fmt"
 	"slices"
 
 	"trial/checks"
@@ -26,16 +25,14 @@ func Check(h *History, copies []Copy, end clock.Instant) (f *checks.Findings, ex
 		equal.Evaluated += int64(len(c.Reads))
 		serves.Evaluated++
 		if !c.Complete {
-			serves.Fail(-1, end, serverObject(c.Server), "n%d does not serve a new session, although all faults have ended", c.Server)
+			serves.Fail(-1, end, &checks.Subject{Node: c.Server}, "n%d does not serve a new session, although all faults have ended", c.Server)
 		}
 	}
 	if a, b := Difference(copies); a != nil {
-		equal.FailWith(-1, end, serverObject(b.Server), []string{a.String(), b.String()}, "n%d and n%d keep different states of %s", a.Server, b.Server, a.Path)
+		equal.FailWith(-1, end, &checks.Subject{Node: b.Server}, []string{a.String(), b.String()}, "n%d and n%d keep different states of %s", a.Server, b.Server, a.Path)
 	}
 	return f, exhausted
 }
-
-func serverObject(id int32) []string { return []string{fmt.Sprint("n", id)} }
 
 // Difference returns the first two reads in which complete copies differ, or nil.
 func Difference(copies []Copy) (a, b *Op) {

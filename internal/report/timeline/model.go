@@ -118,7 +118,6 @@ type Violation struct {
 	Name      string   `json:"name"`
 	At        int64    `json:"at"`
 	Reason    string   `json:"reason"` // what the checker found, one sentence
-	Objects   []string `json:"objects"`
 	Events    []string `json:"events,omitempty"`
 	Promise   string   `json:"promise"`
 	Node      int      `json:"node"` // the broker that did it

@@ -69,11 +69,8 @@ func (b *builder) violations(rule string) {
 	b.doc.Violations = []Violation{}
 	for _, v := range b.r.Result.Violations {
 		x := Violation{
-			Rule: v.Rule, Name: ruleName(v.Rule), At: us(v.At), Reason: b.clientNames(v.Reason), Objects: v.Objects, Events: v.Events,
+			Rule: v.Rule, Name: ruleName(v.Rule), At: us(v.At), Reason: b.clientNames(v.Reason), Events: v.Events,
 			Promise: explain.Promise(v.Rule), Node: b.node(v.Node), Client: b.node(v.Client), Partition: b.partitionNamed(v.Partition), Group: b.groupNamed(v.Group), Offset: v.Offset,
-		}
-		if x.Objects == nil {
-			x.Objects = []string{}
 		}
 		b.doc.Violations = append(b.doc.Violations, x)
 	}

@@ -302,9 +302,9 @@ func (c *checker) excused(rule string, s *groupPartition, offset int64) bool {
 	return c.marks.Excuse(rule, s.group, s.part, offset)
 }
 
-// objects returns the names of an offset of a partition and of the group, for a violation.
-func (c *checker) objects(s *groupPartition, offset int64) []string {
-	return []string{fmt.Sprintf("%s@%d", c.part(s.part).name, offset), fmt.Sprintf("group %d", s.group)}
+// objects returns an offset of a partition and the group, as the subject of a violation.
+func (c *checker) objects(s *groupPartition, offset int64) *checks.Subject {
+	return &checks.Subject{Partition: c.part(s.part).name, Offset: &offset, Group: fmt.Sprint("g", s.group)}
 }
 
 func (c *checker) event(seq int64) string { return partlog.DescribeAt(c.h, seq) }

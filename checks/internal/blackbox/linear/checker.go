@@ -1,8 +1,6 @@
 package linear
 
 import (
-	"fmt"
-
 	"trial/checks"
 	"trial/checks/internal/blackbox/partlog"
 )
@@ -118,8 +116,8 @@ func (m *Partitions) scan(p *part, rule *checks.Rule) {
 	}
 }
 
-func (m *Partitions) object(p *part, o int64) []string {
-	return []string{fmt.Sprintf("%s@%d", m.a.Name(p.key), o)}
+func (m *Partitions) object(p *part, o int64) *checks.Subject {
+	return checks.AtOffset(m.a.Name(p.key), o)
 }
 
 func (m *Partitions) event(seq int64) string { return partlog.Describe(m.events.At(seq)) }

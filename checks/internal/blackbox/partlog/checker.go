@@ -16,8 +16,6 @@
 package partlog
 
 import (
-	"fmt"
-
 	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/internal/blackbox/removal"
@@ -352,8 +350,8 @@ func (c *checker) op(id int64) *op {
 // find returns the position in ops of a record, or 0 if the record was never sent.
 func (c *checker) find(id history.RecordID) int32 { return c.byID.Get(id.Instance(), id.Counter()) }
 
-// objects returns the name of an offset of a partition, for a violation.
-func (p *part) objects(o int64) []string { return []string{fmt.Sprintf("%s@%d", p.name, o)} }
+// objects returns an offset of the partition, as the subject of a violation.
+func (p *part) objects(o int64) *checks.Subject { return checks.AtOffset(p.name, o) }
 
 func (c *checker) name(op int32) string { return c.ops.At(op).id.Name() }
 

@@ -1,7 +1,6 @@
 package partlog
 
 import (
-	"fmt"
 	"slices"
 
 	"trial/checks"
@@ -89,7 +88,7 @@ func (c *checker) checkRecord(p *part, e *history.Event) int32 {
 
 // FailCorrupt reports a read of a corrupt record as a violation of L9.
 func FailCorrupt(l9 *checks.Rule, partition string, e *history.Event) {
-	l9.As("corrupt").FailWith(e.Seq, e.At, []string{fmt.Sprintf("%s@%d", partition, e.Offset)}, []string{Describe(e)},
+	l9.As("corrupt").FailWith(e.Seq, e.At, checks.AtOffset(partition, e.Offset), []string{Describe(e)},
 		"the record read from %s at offset %d is corrupt: %s", partition, e.Offset, e.Bad)
 }
 

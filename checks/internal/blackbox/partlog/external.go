@@ -110,7 +110,7 @@ func (c *external) survives(rule *checks.Rule, e *history.Event) {
 
 // fail reports a violation. It has no Seq, which would refer to the history of the simulated clients.
 func (c *external) fail(rule *checks.Rule, e *history.Event, format string, args ...any) {
-	rule.Fail(-1, e.At, []string{fmt.Sprintf("%s@%d", c.name(e), e.Offset)}, format, args...)
+	rule.Fail(-1, e.At, checks.AtOffset(c.name(e), e.Offset), format, args...)
 }
 
 func (c *external) name(e *history.Event) string { return c.a.Name(placeOf(e).Part) }

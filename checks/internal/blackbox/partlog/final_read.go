@@ -67,7 +67,7 @@ func (c *checker) onDumpEnd(e *history.Event) {
 	} else if e.Bad != "" {
 		c.r.l9.Evaluated++
 		if !p.stuck() {
-			c.r.l9.As("final-read-corrupt").Fail(e.Seq, e.At, []string{p.name}, "the final read of %s stopped at a corrupt record, but a replica has an intact copy: %s", p.name, e.Bad)
+			c.r.l9.As("final-read-corrupt").Fail(e.Seq, e.At, &checks.Subject{Partition: p.name}, "the final read of %s stopped at a corrupt record, but a replica has an intact copy: %s", p.name, e.Bad)
 		}
 	}
 	p.cur.Reset()
@@ -152,17 +152,17 @@ func (c *checker) lostAcksAll(p *part, pos int32) {
 	done := c.h.At(o.comp)
 	events := []string{c.event(o.inv), Describe(done), c.inFinalLog(p, o.acked)}
 	if done.Offset == WrongOffset {
-		c.r.l3.As("missing").FailWith(done.Seq, done.At, []string{p.name}, events[:2],
+		c.r.l3.As("missing").FailWith(done.Seq, done.At, &checks.Subject{Partition: p.name}, events[:2],
 			"%s was acknowledged with acks=all in %s, but it is not in the final log at any offset", o.id.Name(), p.name)
 		return
 	}
 	if o.acked < 0 && c.a.Described { // only Kafka means a duplicate by that
-		c.r.l3.As("missing-without-offset").FailWith(done.Seq, done.At, []string{p.name}, events,
+		c.r.l3.As("missing-without-offset").FailWith(done.Seq, done.At, &checks.Subject{Partition: p.name}, events,
 			"%s was acknowledged with acks=all in %s without an offset, and it is not in the final log", o.id.Name(), p.name)
 		return
 	}
 	if o.acked < 0 {
-		c.r.l3.FailWith(done.Seq, done.At, []string{p.name}, events,
+		c.r.l3.FailWith(done.Seq, done.At, &checks.Subject{Partition: p.name}, events,
 			"%s was acknowledged with acks=all as a duplicate in %s, but it is not in the final log", o.id.Name(), p.name)
 		return
 	}
@@ -224,7 +224,7 @@ func (c *checker) lostAcks0(p *part, pos int32) {
 		return
 	}
 	done := c.h.At(o.comp)
-	c.design.acksZero.FailWith(done.Seq, done.At, []string{p.name}, []string{c.event(o.inv), Describe(done)},
+	c.design.acksZero.FailWith(done.Seq, done.At, &checks.Subject{Partition: p.name}, []string{c.event(o.inv), Describe(done)},
 		"%s was sent with acks=0 to %s, but it is not in the final log, although there was no fault and no leader change",
 		o.id.Name(), p.name)
 }

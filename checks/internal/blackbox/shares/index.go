@@ -253,19 +253,15 @@ func (c *checker) latestEffect(e *event) clock.Instant {
 
 // fail reports a violation at an offset by a broker.
 func (p *partition) fail(r *checks.Rule, at clock.Instant, broker int32, offset int64, events []*event, format string, args ...any) {
-	objects := []string{p.name}
+	about := &checks.Subject{Partition: p.name, Node: max(broker, 0), Group: p.Group}
 	if offset >= 0 {
-		objects[0] = fmt.Sprintf("%s@%d", p.name, offset)
-	}
-	if broker > 0 {
-		objects = append(objects, fmt.Sprint("n", broker))
+		about.Offset = &offset
 	}
 	var lines []string
 	for _, e := range events {
 		lines = append(lines, e.String())
 	}
-	p.findings.Complete = func(v *checks.Violation) { v.Group = p.Group }
-	r.FailWith(-1, at, objects, lines, "share group %q: %s", p.Group, fmt.Sprintf(format, args...))
+	r.FailWith(-1, at, about, lines, "share group %q: %s", p.Group, fmt.Sprintf(format, args...))
 }
 
 func (c *checker) complete(k checks.LogKind) bool { return c.logs[k] == checks.Complete }

@@ -1,8 +1,10 @@
 package txns
 
 import (
+	"cmp"
 	"fmt"
 
+	"trial/checks"
 	"trial/checks/history"
 )
 
@@ -43,7 +45,8 @@ func (t *txn) whyAborted() string {
 }
 
 func (c *checker) partial(t *txn, code, format string, args ...any) {
-	var objects, events []string
+	var about *checks.Subject
+	var events []string
 	records := []int32{t.shown, t.hidden}
 	if c.a.Described && t.response() != aborted { // its story and its possible cause are in the partition of the first one
 		records = []int32{t.hidden, t.shown}
@@ -51,7 +54,7 @@ func (c *checker) partial(t *txn, code, format string, args ...any) {
 	for _, pos := range records {
 		if pos != 0 {
 			r := c.records.At(pos)
-			objects = append(objects, c.parts[r.part].objects(r.offset())...)
+			about = cmp.Or(about, c.parts[r.part].objects(r.offset()))
 			events = append(events, c.event(r.inv))
 		}
 	}
@@ -59,7 +62,7 @@ func (c *checker) partial(t *txn, code, format string, args ...any) {
 		events = append(events, c.event(t.commit))
 	}
 	last := c.h.At(t.last)
-	c.r.t1.As(code).FailWith(t.last, last.At, objects, append(events, c.event(t.last)), format, args...)
+	c.r.t1.As(code).FailWith(t.last, last.At, about, append(events, c.event(t.last)), format, args...)
 }
 
 // offset returns the offset of a record in the final log, or else in its acknowledgement.

@@ -1,8 +1,6 @@
 package txns
 
 import (
-	"fmt"
-
 	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/internal/marks"
@@ -119,8 +117,8 @@ func (n recordName) String() string { return history.RecordID(n).Name() }
 // find returns the position of a record in records, or 0 if it was never sent.
 func (c *checker) find(id history.RecordID) int32 { return c.byID.Get(id.Instance(), id.Counter()) }
 
-// objects returns the name of an offset of a partition, for a violation.
-func (p *part) objects(offset int64) []string { return []string{fmt.Sprintf("%s@%d", p.name, offset)} }
+// objects returns an offset of the partition, as the subject of a violation.
+func (p *part) objects(offset int64) *checks.Subject { return checks.AtOffset(p.name, offset) }
 
 func (c *checker) onDumped(e *history.Event) {
 	p := &c.parts[c.part(e)]

@@ -118,7 +118,7 @@ func (m *Model) checkClaim(x *traffic.Exchange) {
 	if p.allowed == anything {
 		return
 	}
-	rule, judged, about := "T9", producerAnswers, checks.Violation{}
+	rule, judged, about := "T9", producerAnswers, checks.Subject{}
 	switch c := p.claim.(type) {
 	case *producer:
 		about.Txn = c.txn
@@ -179,9 +179,7 @@ func (m *Model) checkOffset(now clock.Instant, node int32, r *bytes.GroupRecord)
 		}
 	}
 	if sender.offsets != nil && m.cfg.Trusted(d.log) {
-		m.findings.Complete = func(v *checks.Violation) {
-			v.Node, v.Group, v.Fact = node, r.Group, view.GroupOffsetsCommitted{}.FactName()
-		}
-		rule.Fail(-1, now, nil, "n%d accepted a commit from %v, with offset %d of %v, but the answer must be %v%s", node, &sender, r.Offset, r.At, d.allowed, d.reason())
+		about := &checks.Subject{Node: node, Group: r.Group, Fact: view.GroupOffsetsCommitted{}.FactName()}
+		rule.Fail(-1, now, about, "n%d accepted a commit from %v, with offset %d of %v, but the answer must be %v%s", node, &sender, r.Offset, r.At, d.allowed, d.reason())
 	}
 }

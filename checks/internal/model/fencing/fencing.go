@@ -226,9 +226,7 @@ func (m *Model) OnResponse(x *traffic.Exchange) {
 }
 
 // fail reports a response. about has the subject of the violation.
-func (m *Model) fail(rule string, x *traffic.Exchange, about checks.Violation, format string, args ...any) {
-	m.findings.Complete = func(v *checks.Violation) {
-		v.Node, v.Partition, v.Group, v.Txn = x.Node, about.Partition, about.Group, about.Txn
-	}
-	m.findings.Rule(rule).Fail(-1, x.Now, nil, "n%d answered %s v%d %s", x.Node, kmsg.NameForKey(x.Request.Key()), x.Request.GetVersion(), fmt.Sprintf(format, args...))
+func (m *Model) fail(rule string, x *traffic.Exchange, about checks.Subject, format string, args ...any) {
+	about.Node = x.Node
+	m.findings.Rule(rule).Fail(-1, x.Now, &about, "n%d answered %s v%d %s", x.Node, kmsg.NameForKey(x.Request.Key()), x.Request.GetVersion(), fmt.Sprintf(format, args...))
 }

@@ -83,7 +83,7 @@ func (m *Model) notBelow(x *traffic.Exchange, s subject, f *floor, epoch, grace 
 		m.met[Case{API: key, Value: s.value}]++
 	}
 	if answerOf(x, code) == accepted && m.cfg.Complete() {
-		about := checks.Violation{Partition: s.name(), Group: s.group, Txn: s.txn}
+		about := checks.Subject{Partition: s.name(), Group: s.group, Txn: s.txn}
 		m.fail("R5", x, about, "for %v in %s %d with %s, but it has needed at least %d since %v", s.String(), s.value, epoch, codeName(code), l.epoch-grace, l.since)
 	}
 }

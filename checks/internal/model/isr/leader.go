@@ -138,12 +138,14 @@ func (l *leader) hasDeadline() bool {
 
 // fail reports what the leader has done, at an offset or none.
 func (l *leader) fail(rule *checks.Rule, offset int64, format string, args ...any) {
-	object := l.of.name
+	about := &checks.Subject{Partition: l.of.name, Node: l.broker.id}
 	if offset != none {
-		object = fmt.Sprintf("%s@%d", object, offset)
+		about.Offset = &offset
 	}
-	l.blamed = l.broker.id
-	rule.Fail(-1, l.now, []string{object}, "n%d, leader of %s in leader epoch %d, %s", l.broker.id, l.of.name, l.epoch, fmt.Sprintf(format, args...))
+	if l.fact != nil {
+		about.Fact = l.fact.FactName()
+	}
+	rule.Fail(-1, l.now, about, "n%d, leader of %s in leader epoch %d, %s", l.broker.id, l.of.name, l.epoch, fmt.Sprintf(format, args...))
 }
 
 func without(ids, others []int32) []int32 {

@@ -46,7 +46,6 @@ type Model struct {
 	nextScan clock.Instant
 	parked   clock.Duration // by which the times in facts lag
 	fact     engine.Fact    // that is being checked; nil for a deadline
-	blamed   int32
 }
 
 // New returns the model for a run with this configuration.
@@ -58,12 +57,6 @@ func New(cfg checks.Config) *Model {
 	f := &m.findings
 	m.w4, m.w11, m.w12, m.w15, m.w30 = f.Rule("W4"), f.Rule("W11"), f.Rule("W12"), f.Rule("W15"), f.Rule("W30")
 	m.v11, m.v12 = f.Rule("V11"), f.Rule("V12")
-	f.Complete = func(v *checks.Violation) {
-		v.Node = m.blamed
-		if m.fact != nil {
-			v.Fact = m.fact.FactName()
-		}
-	}
 	return m
 }
 

@@ -145,11 +145,9 @@ func (m *Model) fail(rule *checks.Rule, c *coordinator, g *Group, format string,
 		return
 	}
 	g.failed = true
-	m.findings.Complete = func(v *checks.Violation) {
-		v.Node, v.Group = c.Node, g.id
-		if rule == m.early {
-			v.Fact = view.GroupMemberRemoved{}.FactName()
-		}
+	about := &checks.Subject{Node: c.Node, Group: g.id}
+	if rule == m.early {
+		about.Fact = view.GroupMemberRemoved{}.FactName()
 	}
-	rule.Fail(-1, m.now, nil, "n%d, coordinator of %s since %v, %s", c.Node, c.Partition, c.Loaded, fmt.Sprintf(format, args...))
+	rule.Fail(-1, m.now, about, "n%d, coordinator of %s since %v, %s", c.Node, c.Partition, c.Loaded, fmt.Sprintf(format, args...))
 }

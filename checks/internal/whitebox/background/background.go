@@ -113,13 +113,9 @@ func (c *Checker) check() {
 		}
 	}
 	if first != nil && rule.Failed == 0 {
-		rule.FailWith(-1, c.now, objects(first.node, first.partition), all, "%v: this was due at %v and makes no progress, although the cluster has been idle since %v",
+		rule.FailWith(-1, c.now, &checks.Subject{Partition: first.partition, Node: first.node}, all, "%v: this was due at %v and makes no progress, although the cluster has been idle since %v",
 			first, first.due, c.idleSince)
 	}
-}
-
-func objects(node int32, partition string) []string {
-	return slices.DeleteFunc([]string{partition, fmt.Sprintf("n%d", node)}, func(s string) bool { return s == "" })
 }
 
 func (e *entry) String() string {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/view"
 )
@@ -30,7 +31,7 @@ func (c *Checker) OnRestart(now clock.Instant, r *Restart) {
 		was := &r.Before[i]
 		rule.Evaluated++
 		if why := r.change(was); why != "" {
-			rule.Fail(-1, now, objects(r.Node, was.Partition), "after a clean restart of n%d in an idle cluster, %s %s", r.Node, was.Partition, why)
+			rule.Fail(-1, now, &checks.Subject{Partition: was.Partition, Node: r.Node}, "after a clean restart of n%d in an idle cluster, %s %s", r.Node, was.Partition, why)
 			return
 		}
 	}

@@ -87,9 +87,9 @@ func (c *copyOf) aborted() map[int]bool {
 // deleted already. In the last case, a follower that was down for some time may still have the old
 // record.
 func compareCompacted(at clock.Instant, g Group, a, b *copyOf, rule *checks.Rule) {
-	objects := []string{g.Dir, node(a.node), node(b.node)}
+	about := &checks.Subject{Partition: g.Dir, Node: a.node}
 	if a.end != b.end && !g.Growing {
-		rule.Fail(-1, at, objects, "the log of %s ends at offset %d on n%d, but at offset %d on n%d", g.Dir, a.end, a.node, b.end, b.node)
+		rule.Fail(-1, at, about, "the log of %s ends at offset %d on n%d, but at offset %d on n%d", g.Dir, a.end, a.node, b.end, b.node)
 		return
 	}
 	mine, lastMine := a.records()
@@ -108,7 +108,7 @@ func compareCompacted(at clock.Instant, g Group, a, b *copyOf, rule *checks.Rule
 		if may(r) {
 			return false
 		}
-		rule.Fail(-1, at, objects, "the log of %s has the record at offset %d, the last one of its key, on n%d but not on n%d", g.Dir, r.Offset, has.node, lacks.node)
+		rule.Fail(-1, at, about, "the log of %s has the record at offset %d, the last one of its key, on n%d but not on n%d", g.Dir, r.Offset, has.node, lacks.node)
 		return true
 	}
 	for len(mine)+len(theirs) > 0 {
@@ -125,7 +125,7 @@ func compareCompacted(at clock.Instant, g Group, a, b *copyOf, rule *checks.Rule
 			theirs = theirs[1:]
 		default:
 			if why := differ(a, b, &mine[0], &theirs[0]); why != "" {
-				rule.Fail(-1, at, objects, "the log of %s differs at offset %d: %s", g.Dir, mine[0].Offset, why)
+				rule.Fail(-1, at, about, "the log of %s differs at offset %d: %s", g.Dir, mine[0].Offset, why)
 				return
 			}
 			mine, theirs = mine[1:], theirs[1:]

@@ -58,22 +58,17 @@ func Check(at clock.Instant, d checks.Disk, groups []Group, images []Image) *che
 			if a.Offset > b.Offset {
 				late, full = b, a
 			}
-			f.Complete = func(v *checks.Violation) {
-				v.Node = late.Node
-				if apart > 0 {
-					v.Value = checks.Value{Name: "metadata offset", Of: node(late.Node), Had: late.Offset, Want: full.Offset, Record: -1}
-				}
+			about := &checks.Subject{Node: late.Node}
+			if apart > 0 {
+				about.Value = checks.Value{Name: "metadata offset", Of: fmt.Sprint("n", late.Node), Had: late.Offset, Want: full.Offset, Record: -1}
 			}
-			c3.Fail(-1, at, []string{node(a.Node), node(b.Node)},
+			c3.Fail(-1, at, about,
 				"n%d has metadata up to offset %d with image hash %016x, but n%d has metadata up to offset %d with image hash %016x",
 				a.Node, a.Offset, a.Hash, b.Node, b.Offset, b.Hash)
-			f.Complete = nil
 		}
 	}
 	return f
 }
-
-func node(id int32) string { return fmt.Sprintf("n%d", id) }
 
 // copyOf is one replica's log with its chained hash.
 type copyOf struct {
@@ -100,7 +95,7 @@ func logs(at clock.Instant, d checks.Disk, g Group, rule *checks.Rule) {
 			first = segments
 		}
 		if log.Tail != nil {
-			rule.Fail(-1, at, []string{g.Dir, node(n)}, "the log of %s on n%d cannot be read after offset %d (%s): %v",
+			rule.Fail(-1, at, &checks.Subject{Partition: g.Dir, Node: n}, "the log of %s on n%d cannot be read after offset %d (%s): %v",
 				g.Dir, n, log.End(0)-1, log.TailAt, log.Tail)
 		}
 		c := copyOf{node: n, batches: log.Batches}
@@ -159,9 +154,9 @@ func compare(at clock.Instant, g Group, a, b *copyOf, rule *checks.Rule) {
 	if a.chain[n] == b.chain[n] && len(a.batches) == len(b.batches) && a.end == b.end {
 		return
 	}
-	objects := []string{g.Dir, node(a.node), node(b.node)}
+	about := &checks.Subject{Partition: g.Dir, Node: a.node}
 	if a.chain[n] == b.chain[n] {
-		rule.Fail(-1, at, objects, "the log of %s is equal on n%d and n%d up to offset %d, but it ends at offset %d on n%d and at offset %d on n%d",
+		rule.Fail(-1, at, about, "the log of %s is equal on n%d and n%d up to offset %d, but it ends at offset %d on n%d and at offset %d on n%d",
 			g.Dir, a.node, b.node, min(a.end, b.end)-1, a.end, a.node, b.end, b.node)
 		return
 	}
@@ -174,7 +169,7 @@ func compare(at clock.Instant, g Group, a, b *copyOf, rule *checks.Rule) {
 		}
 	}
 	x, y := &a.batches[lo], &b.batches[lo]
-	rule.Fail(-1, at, objects, "the log of %s differs at offset %d: n%d has %s, but n%d has %s", g.Dir, min(x.Base, y.Base), a.node, show(x), b.node, show(y))
+	rule.Fail(-1, at, about, "the log of %s differs at offset %d: n%d has %s, but n%d has %s", g.Dir, min(x.Base, y.Base), a.node, show(x), b.node, show(y))
 }
 
 func show(b *bytes.Batch) string {

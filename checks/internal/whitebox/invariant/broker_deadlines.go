@@ -120,10 +120,10 @@ func (c *Checker) checkOverdue(applied int64) {
 			continue // not committed yet, overwritten by another controller, or done
 		}
 		if o.unfence {
-			c.failAs(subject{node: c.id(o.by)}, c.r.v12, []string{nodeName(b.id)}, "n%d, active controller of epoch %d, has not unfenced n%d, although it has received heartbeats since %v from which the broker has applied its registration (limit: %v)",
+			c.failAs(subject{node: c.id(o.by)}, c.r.v12, "n%d, active controller of epoch %d, has not unfenced n%d, although it has received heartbeats since %v from which the broker has applied its registration (limit: %v)",
 				c.id(o.by), o.epoch, b.id, o.since, pace.Slack)
 		} else {
-			c.failAs(subject{node: c.id(o.by)}, c.r.v12, []string{nodeName(b.id)}, "n%d, active controller of epoch %d, has not fenced n%d, although it has received no heartbeat from it since %v (limit: %v)",
+			c.failAs(subject{node: c.id(o.by)}, c.r.v12, "n%d, active controller of epoch %d, has not fenced n%d, although it has received no heartbeat from it since %v (limit: %v)",
 				c.id(o.by), o.epoch, b.id, o.since, c.fenceLimit())
 		}
 	}

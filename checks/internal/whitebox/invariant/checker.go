@@ -497,8 +497,16 @@ func (r *replica) close() {
 
 func (c *Checker) id(n int) int32 { return c.nodes[n].id }
 
-// where names an offset of the log for a violation.
-func (l *logModel) where(o int64) []string { return []string{fmt.Sprintf("%s@%d", l.name, o)} }
+// where returns an offset of the log as the subject of a violation. The metadata log is no partition that a report could show.
+func (l *logModel) where(o int64) *checks.Subject {
+	if l.name == metadataLog {
+		return nil
+	}
+	return checks.AtOffset(l.name, o)
+}
+
+// metadataLog is the name of the controllers' log in sentences.
+const metadataLog = "metadata"
 
 func show(b view.Batch) string {
 	return fmt.Sprintf("[%d,%d] of leader epoch %d, CRC %08x", b.Base, b.Last, b.LeaderEpoch, b.CRC)

@@ -62,7 +62,7 @@ func (c *Checker) joined(n int, g *groupState, f *view.GroupFormed) {
 		case f.Loaded, m.Instance != "": // clients of static members do not send a member id
 			g.joinedIDs = append(g.joinedIDs, m.ID)
 		case !g.joinedWithoutID:
-			c.r.g8.Fail(-1, c.now, []string{f.Group}, "n%d has member %q in generation %d of group %q, but no client has joined with this member id",
+			c.r.g8.Fail(-1, c.now, nil, "n%d has member %q in generation %d of group %q, but no client has joined with this member id",
 				c.id(n), m.ID, f.Generation, f.Group)
 			return
 		}
@@ -79,7 +79,7 @@ func (c *Checker) overdue() {
 }
 
 func (c *Checker) notStarted(n int, group string, g *groupState) {
-	c.failAs(subject{node: c.id(n), group: group}, c.r.g8, []string{group}, "n%d did not start the generation after %d of group %q, but all members had joined at %v",
+	c.failAs(subject{node: c.id(n), group: group}, c.r.g8, "n%d did not start the generation after %d of group %q, but all members had joined at %v",
 		c.id(n), g.generation, group, g.lastChange)
 }
 
@@ -92,7 +92,7 @@ func (c *Checker) onRebalance(n int, f *view.GroupRebalanceStarted) {
 	}
 	c.r.g8.Evaluated++
 	if g.lastChange != c.now {
-		c.r.g8.Fail(-1, c.now, []string{f.Group}, "n%d started a rebalance of group %q after generation %d (%s), but no member joined, left or was removed",
+		c.r.g8.Fail(-1, c.now, nil, "n%d started a rebalance of group %q after generation %d (%s), but no member joined, left or was removed",
 			c.id(n), f.Group, f.Generation, f.Why)
 	}
 }
@@ -110,7 +110,7 @@ func (c *Checker) onGroupAssigned(n int, f *view.GroupAssigned) {
 		}
 		c.r.g1.Evaluated++
 		if !slices.Contains(g.members, m.ID) {
-			c.r.g1.Fail(-1, c.now, []string{f.Group}, "n%d assigned partitions in generation %d of group %q to member %q, but only the members %q have joined it", c.id(n), f.Generation, f.Group, m.ID, g.members)
+			c.r.g1.Fail(-1, c.now, nil, "n%d assigned partitions in generation %d of group %q to member %q, but only the members %q have joined it", c.id(n), f.Generation, f.Group, m.ID, g.members)
 			return
 		}
 	}
@@ -130,7 +130,7 @@ func (c *Checker) OnLeaderSettled(now clock.Instant, f *history.LeaderSettled) {
 		g3 := c.f.Rule("G3")
 		g3.Evaluated++
 		if at, found := unassigned(r, f); found {
-			c.failAs(subject{group: f.Group}, g3, []string{f.Group}, "generation %d of group %q has no owner for %s, but its leader %q has this partition in its metadata and does not join again",
+			c.failAs(subject{group: f.Group}, g3, "generation %d of group %q has no owner for %s, but its leader %q has this partition in its metadata and does not join again",
 				f.Generation, f.Group, partitionName(at.Topic, at.Partition), f.ID)
 		}
 	}

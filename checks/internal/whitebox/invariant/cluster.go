@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"trial/checks"
 	"trial/engine/kafka/view"
 )
 
@@ -96,7 +97,7 @@ func (c *Checker) sameRecord(n int, p *partition, f *view.PartitionRegistered) b
 	c.r.w15.Evaluated++
 	if found {
 		if a := p.regs[i]; a.hash != h {
-			c.r.w15.Fail(-1, c.now, []string{p.name}, "n%d and n%d applied different changes of %s at metadata offset %d (n%d: leader %d, leader epoch %d, partition epoch %d, ISR %v)",
+			c.r.w15.Fail(-1, c.now, &checks.Subject{Partition: p.name}, "n%d and n%d applied different changes of %s at metadata offset %d (n%d: leader %d, leader epoch %d, partition epoch %d, ISR %v)",
 				c.id(int(a.node)), c.id(n), p.name, f.Offset, c.id(n), f.Leader, f.LeaderEpoch, f.PartitionEpoch, f.ISR)
 		}
 		return false
@@ -134,13 +135,13 @@ func (c *Checker) epochsGrow(p *partition, was *registration) {
 	now := &p.reg
 	switch {
 	case now.partitionEpoch <= was.partitionEpoch:
-		c.r.w8.Fail(-1, c.now, []string{p.name}, "the partition epoch of %s did not increase at metadata offset %d: it is %d after %d",
+		c.r.w8.Fail(-1, c.now, &checks.Subject{Partition: p.name}, "the partition epoch of %s did not increase at metadata offset %d: it is %d after %d",
 			p.name, now.offset, now.partitionEpoch, was.partitionEpoch)
 	case now.leaderEpoch < was.leaderEpoch:
-		c.r.w8.Fail(-1, c.now, []string{p.name}, "the leader epoch of %s decreased at metadata offset %d from %d to %d",
+		c.r.w8.Fail(-1, c.now, &checks.Subject{Partition: p.name}, "the leader epoch of %s decreased at metadata offset %d from %d to %d",
 			p.name, now.offset, was.leaderEpoch, now.leaderEpoch)
 	case now.leader != was.leader && now.leaderEpoch == was.leaderEpoch:
-		c.r.w8.Fail(-1, c.now, []string{p.name}, "the leader of %s changed at metadata offset %d from n%d to n%d, but the leader epoch is still %d",
+		c.r.w8.Fail(-1, c.now, &checks.Subject{Partition: p.name}, "the leader of %s changed at metadata offset %d from n%d to n%d, but the leader epoch is still %d",
 			p.name, now.offset, was.leader, now.leader, now.leaderEpoch)
 	}
 }
@@ -156,7 +157,7 @@ func (c *Checker) reassigned(p *partition, was *registration, f *view.PartitionR
 	c.r.w8.Evaluated++
 	for _, m := range was.adding {
 		if has(f.Replicas, m) && !has(f.ISR, m) && !has(f.Removing, m) {
-			c.r.w8.Fail(-1, c.now, []string{p.name}, "the reassignment of %s to the replicas %v ended at metadata offset %d, but the added replica n%d is not in the ISR %v",
+			c.r.w8.Fail(-1, c.now, &checks.Subject{Partition: p.name}, "the reassignment of %s to the replicas %v ended at metadata offset %d, but the added replica n%d is not in the ISR %v",
 				p.name, f.Replicas, f.Offset, m, f.ISR)
 			return
 		}
@@ -182,7 +183,7 @@ func (c *Checker) admission(p *partition, was *registration) {
 		}
 		c.r.w9.Evaluated++
 		if r.admitted != b.epoch && !c.f.Excuse(r.misplaced, "W9") {
-			c.r.w9.Fail(-1, c.now, []string{p.name, nodeName(m)}, "n%d %s (partition epoch %d), but since its unclean shutdown it has not fetched up to the high watermark and the start of the leader epoch (broker epoch %d)",
+			c.r.w9.Fail(-1, c.now, &checks.Subject{Partition: p.name, Node: m}, "n%d %s (partition epoch %d), but since its unclean shutdown it has not fetched up to the high watermark and the start of the leader epoch (broker epoch %d)",
 				m, p.admittedAs(was, m), p.reg.partitionEpoch, b.epoch)
 			r.admitted = b.epoch
 		}
@@ -196,8 +197,6 @@ func (p *partition) admittedAs(was *registration, id int32) string {
 	}
 	return fmt.Sprintf("joined the ISR %v of %s", p.reg.isr, p.name)
 }
-
-func nodeName(id int32) string { return fmt.Sprintf("n%d", id) }
 
 // onBroker applies a committed broker record. It checks W8 and W9.
 func (c *Checker) onBroker(n int, f *view.BrokerRegistered) {
@@ -289,7 +288,7 @@ func (c *Checker) admissionOf(id int32, unfenced bool) {
 		}
 		c.r.w9.Evaluated++
 		if r.admitted != b.epoch && !c.f.Excuse(r.misplaced, "W9") {
-			c.r.w9.Fail(-1, c.now, []string{p.name, nodeName(id)}, "n%d was unfenced with broker epoch %d and is in the ISR %v of %s, but it has not caught up since its unclean shutdown",
+			c.r.w9.Fail(-1, c.now, &checks.Subject{Partition: p.name, Node: id}, "n%d was unfenced with broker epoch %d and is in the ISR %v of %s, but it has not caught up since its unclean shutdown",
 				id, b.epoch, p.reg.isr, p.name)
 			r.admitted = b.epoch
 		}
@@ -302,7 +301,7 @@ func (c *Checker) onAccepted(n int, f *view.AlterPartitionAccepted) {
 	p := c.part(&f.TP)
 	c.r.w8.Evaluated++
 	if f.AskedLeaderEpoch != f.LeaderEpoch || f.AskedPartitionEpoch != f.PartEpochNow {
-		c.r.w8.Fail(-1, c.now, []string{p.name}, "controller n%d accepted an ISR change from n%d for %s with leader epoch %d and partition epoch %d, but the current epochs are %d and %d",
+		c.r.w8.Fail(-1, c.now, &checks.Subject{Partition: p.name}, "controller n%d accepted an ISR change from n%d for %s with leader epoch %d and partition epoch %d, but the current epochs are %d and %d",
 			c.id(n), f.Broker, p.name, f.AskedLeaderEpoch, f.AskedPartitionEpoch, f.LeaderEpoch, f.PartEpochNow)
 	}
 	if f.PartEpochNow >= p.reg.partitionEpoch {
@@ -314,7 +313,7 @@ func (c *Checker) onAccepted(n int, f *view.AlterPartitionAccepted) {
 	for _, m := range f.ISR {
 		c.r.w9.Evaluated++
 		if b := c.broker(m.Broker); b != nil && b.registered && m.Epoch >= 0 && m.Epoch < b.epoch {
-			c.r.w9.Fail(-1, c.now, []string{p.name}, "controller n%d accepted n%d with broker epoch %d into the ISR of %s, but the current broker epoch is %d",
+			c.r.w9.Fail(-1, c.now, &checks.Subject{Partition: p.name}, "controller n%d accepted n%d with broker epoch %d into the ISR of %s, but the current broker epoch is %d",
 				c.id(n), m.Broker, m.Epoch, p.name, b.epoch)
 		}
 	}
@@ -372,6 +371,6 @@ func (c *Checker) eligible(p *partition, m int32) {
 	} else if b.stopping && !b.fenced {
 		state = "in a controlled shutdown"
 	}
-	c.r.w10.Fail(-1, c.now, []string{p.name}, "n%d is %s, but it is in the ISR %v of %s (leader %d, partition epoch %d)",
+	c.r.w10.Fail(-1, c.now, &checks.Subject{Partition: p.name}, "n%d is %s, but it is in the ISR %v of %s (leader %d, partition epoch %d)",
 		m, state, p.reg.isr, p.name, p.reg.leader, p.reg.partitionEpoch)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks"
 	"trial/checks/internal/model/traffic"
 	"trial/clock"
 	"trial/engine/kafka/view"
@@ -83,9 +84,9 @@ func (c *Checker) checkFencing(b *node, f *view.BrokerRegistered) {
 	c.r.w10.Evaluated++
 	switch {
 	case f.Fenced && !f.Stopping && f.Offset >= b.contact.fenceableBelow:
-		c.r.w10.Fail(-1, c.now, []string{nodeName(f.ID)}, "n%d was fenced at metadata offset %d, but its session at the active controller had not expired, and it had not asked to be fenced or to shut down", f.ID, f.Offset)
+		c.r.w10.Fail(-1, c.now, &checks.Subject{Node: f.ID}, "n%d was fenced at metadata offset %d, but its session at the active controller had not expired, and it had not asked to be fenced or to shut down", f.ID, f.Offset)
 	case !f.Fenced && !caughtUp:
-		c.r.w10.Fail(-1, c.now, []string{nodeName(f.ID)}, "n%d was unfenced at metadata offset %d, but it had not applied the metadata up to its registration, or wanted to stay fenced", f.ID, f.Offset)
+		c.r.w10.Fail(-1, c.now, &checks.Subject{Node: f.ID}, "n%d was unfenced at metadata offset %d, but it had not applied the metadata up to its registration, or wanted to stay fenced", f.ID, f.Offset)
 	}
 }
 
@@ -94,11 +95,11 @@ func (c *Checker) checkFencing(b *node, f *view.BrokerRegistered) {
 func (c *Checker) checkLeadership(p *partition) {
 	unclean := p.unresolved && p.reg.unclean
 	if c.resolve(p); unclean && p.alive >= 0 && p.alive != p.reg.leader {
-		c.r.w2.Fail(-1, c.now, []string{p.name}, "n%d was elected uncleanly as the leader of %s at metadata offset %d, but n%d was alive and in the ISR or ELR", p.reg.leader, p.name, p.reg.offset, p.alive)
+		c.r.w2.Fail(-1, c.now, &checks.Subject{Partition: p.name}, "n%d was elected uncleanly as the leader of %s at metadata offset %d, but n%d was alive and in the ISR or ELR", p.reg.leader, p.name, p.reg.offset, p.alive)
 	}
 	c.r.v12.Evaluated++
 	if b := c.broker(p.reg.leader); b != nil && b.caughtUp[b.epoch] && b.lacks(&p.reg) {
-		c.r.v12.Fail(-1, c.now, []string{p.name}, "n%d still leads %s, although the metadata says that the log directory of its replica has failed", b.id, p.name)
+		c.r.v12.Fail(-1, c.now, &checks.Subject{Partition: p.name}, "n%d still leads %s, although the metadata says that the log directory of its replica has failed", b.id, p.name)
 	}
 	if p.reg.leader >= 0 || p.reg.dirChanged {
 		return
@@ -108,6 +109,6 @@ func (c *Checker) checkLeadership(p *partition) {
 		candidates = p.reg.elr
 	}
 	if i := slices.IndexFunc(candidates, func(m int32) bool { return c.mayLead(p, m) && c.broker(m).caughtUp[c.broker(m).epoch] }); i >= 0 {
-		c.r.v12.Fail(-1, c.now, []string{p.name}, "%s has no leader at metadata offset %d, although n%d is in its %s and is not fenced", p.name, c.metaSeen, candidates[i], p.memberOf(candidates[i]))
+		c.r.v12.Fail(-1, c.now, &checks.Subject{Partition: p.name}, "%s has no leader at metadata offset %d, although n%d is in its %s and is not fenced", p.name, c.metaSeen, candidates[i], p.memberOf(candidates[i]))
 	}
 }

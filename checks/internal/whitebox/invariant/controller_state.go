@@ -23,7 +23,7 @@ func (c *Checker) checkDecided(f *view.MetadataApplied) {
 		}
 		c.r.w15.Evaluated++
 		if d.Hash != f.Hash {
-			c.failAs(subject{node: c.id(d.node), fact: d.ControllerImage}, c.r.w15, nil, "n%d, active controller of epoch %d, has metadata that differs from the committed records below offset %d (image hashes %016x and %016x)",
+			c.failAs(subject{node: c.id(d.node), fact: d.ControllerImage}, c.r.w15, "n%d, active controller of epoch %d, has metadata that differs from the committed records below offset %d (image hashes %016x and %016x)",
 				c.id(d.node), d.Epoch, d.Offset, d.Hash, f.Hash)
 		}
 	}

@@ -89,7 +89,7 @@ func (c *Checker) checkOpenTxns() {
 		return
 	}
 	by := &late.log.coordinator
-	c.failAs(subject{node: c.id(by.node), txn: late.ID}, c.r.v12, nil, "n%d, coordinator of %s since %v, has not aborted the transaction of %q that began at %v with a timeout of %d ms (limit: %v after the timeout)",
+	c.failAs(subject{node: c.id(by.node), txn: late.ID}, c.r.v12, "n%d, coordinator of %s since %v, has not aborted the transaction of %q that began at %v with a timeout of %d ms (limit: %v after the timeout)",
 		c.id(by.node), late.log.name, by.since, late.ID, c.startOf(late), late.TimeoutMs, c.cfg.Timeouts.TransactionCheck+pace.Slack)
 	late.touched = c.now
 }

@@ -72,7 +72,7 @@ func (c *Checker) checkForgotten(n int, p *partition, epoch int32, log *groupsOf
 		}
 		c.r.g10.Evaluated++
 		if k, r := log.offsetOf(&t); r != nil {
-			c.failAs(subject{node: c.id(n), group: k.group, fact: view.MetadataApplied{}}, c.r.g10, []string{k.group}, "n%d, coordinator of %s in leader epoch %d, keeps the committed offset %d of %s-%d for group %q, although it applied the deletion of this topic at %v",
+			c.failAs(subject{node: c.id(n), group: k.group, fact: view.MetadataApplied{}}, c.r.g10, "n%d, coordinator of %s in leader epoch %d, keeps the committed offset %d of %s-%d for group %q, although it applied the deletion of this topic at %v",
 				c.id(n), p.name, epoch, r.Offset, k.at.Topic, k.at.Partition, k.group, t.at)
 		}
 		return true

@@ -1,6 +1,9 @@
 package invariant
 
-import "trial/engine/kafka/view"
+import (
+	"trial/checks"
+	"trial/engine/kafka/view"
+)
 
 // checkEligible checks W29 for two successive records of a partition. While the ISR is smaller than min.insync.replicas,
 // the high watermark stays. So a replica that leaves the ISR then has all committed records, and is in the ELR until it
@@ -12,7 +15,7 @@ func (c *Checker) checkEligible(p *partition, was *registration, f *view.Partiti
 	c.r.w29.Evaluated++
 	for _, m := range f.ELR {
 		if has(f.ISR, m) || !has(was.isr, m) && !has(was.elr, m) {
-			c.r.w29.Fail(-1, c.now, []string{p.name, nodeName(m)}, "n%d is in the ELR of %s in partition epoch %d, but the ISR is %v, and before that the ISR was %v and the ELR %v",
+			c.r.w29.Fail(-1, c.now, &checks.Subject{Partition: p.name, Node: m}, "n%d is in the ELR of %s in partition epoch %d, but the ISR is %v, and before that the ISR was %v and the ELR %v",
 				m, p.name, f.PartitionEpoch, f.ISR, was.isr, was.elr)
 		}
 	}
@@ -21,7 +24,7 @@ func (c *Checker) checkEligible(p *partition, was *registration, f *view.Partiti
 	}
 	for _, m := range f.Replicas {
 		if (has(was.isr, m) || has(was.elr, m)) && !has(f.ISR, m) && !has(f.ELR, m) && !c.mayHaveLost(p, m) {
-			c.r.w29.Fail(-1, c.now, []string{p.name, nodeName(m)}, "n%d is not in the ELR %v of %s in partition epoch %d, although it has all committed records and the ISR %v is smaller than min.insync.replicas",
+			c.r.w29.Fail(-1, c.now, &checks.Subject{Partition: p.name, Node: m}, "n%d is not in the ELR %v of %s in partition epoch %d, although it has all committed records and the ISR %v is smaller than min.insync.replicas",
 				m, f.ELR, p.name, f.PartitionEpoch, f.ISR)
 		}
 	}

@@ -25,7 +25,7 @@ func (c *Checker) onOffsetsRemoved(n int, f *view.GroupOffsetsRemoved) {
 			why = fmt.Sprintf("but it was committed for topic %x, which still exists", r.TopicID[:4])
 		}
 		if why != "" {
-			c.r.g10.Fail(-1, c.now, []string{f.Group}, "n%d, coordinator of %s in leader epoch %d, deleted the committed offset of %s for group %q (%s), %s",
+			c.r.g10.Fail(-1, c.now, nil, "n%d, coordinator of %s in leader epoch %d, deleted the committed offset of %s for group %q (%s), %s",
 				c.id(n), p.name, f.LeaderEpoch, k.at, f.Group, f.Why, why)
 			return
 		}

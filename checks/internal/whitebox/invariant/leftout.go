@@ -31,7 +31,7 @@ func (c *Checker) onMarkerLeftOut(n int, f *view.TxnMarkerLeftOut) {
 	}
 	c.r.t6.Evaluated++
 	if c.cfg.AwaitedMarkers || !slices.Contains(p.leaderless, f.LeaderEpoch) || !c.f.Excuse(weakness.MissingMarker, "T6") {
-		c.r.t6.Fail(-1, c.now, []string{p.name}, "n%d omitted the transaction marker of %q (producer id %d, producer epoch %d) in %s, but the partition has a leader in leader epoch %d, or the coordinator must wait for one",
+		c.r.t6.Fail(-1, c.now, &checks.Subject{Partition: p.name}, "n%d omitted the transaction marker of %q (producer id %d, producer epoch %d) in %s, but the partition has a leader in leader epoch %d, or the coordinator must wait for one",
 			c.id(n), f.ID, f.ProducerID, f.ProducerEpoch, p.name, f.LeaderEpoch)
 		return
 	}

@@ -3,6 +3,7 @@ package invariant
 import (
 	"slices"
 
+	"trial/checks"
 	"trial/engine/kafka/view"
 )
 
@@ -17,7 +18,7 @@ type assignedIDs struct {
 func (c *Checker) onProducerID(n int, f *view.ProducerIDAssigned) {
 	c.r.w28.Evaluated++
 	if i := slices.IndexFunc(c.producerIDs, func(a assignedIDs) bool { return a.first <= f.ID && f.ID < a.end }); i >= 0 {
-		c.r.w28.Fail(-1, c.now, []string{nodeName(c.id(n))}, "n%d assigned the producer id %d, but n%d had assigned it before", c.id(n), f.ID, c.producerIDs[i].by)
+		c.r.w28.Fail(-1, c.now, &checks.Subject{Node: c.id(n)}, "n%d assigned the producer id %d, but n%d had assigned it before", c.id(n), f.ID, c.producerIDs[i].by)
 	} else if i := slices.IndexFunc(c.producerIDs, func(a assignedIDs) bool { return a.end == f.ID && a.by == c.id(n) }); i >= 0 {
 		c.producerIDs[i].end++
 	} else {

@@ -63,7 +63,7 @@ type voter struct {
 
 func newQuorum() quorum {
 	q := quorum{leaders: map[int32]leadership{}, votes: map[ballot]vote{}, lostVotesUpTo: -1}
-	q.name = "metadata"
+	q.name = metadataLog
 	return q
 }
 

@@ -3,6 +3,7 @@ package invariant
 import (
 	"slices"
 
+	"trial/checks"
 	"trial/engine/kafka/view"
 )
 
@@ -31,6 +32,6 @@ func (c *Checker) checkReassignment(p *partition, was *registration, f *view.Par
 	if len(f.Adding) < len(f.Removing) && len(isr) < len(left) {
 		return // the replication factor decreases: all remaining replicas must be in sync
 	}
-	c.r.v12.Fail(-1, c.now, []string{p.name}, "the reassignment of %s to the replicas %v did not end at metadata offset %d, although the added replicas %v are in the ISR %v",
+	c.r.v12.Fail(-1, c.now, &checks.Subject{Partition: p.name}, "the reassignment of %s to the replicas %v did not end at metadata offset %d, although the added replicas %v are in the ISR %v",
 		p.name, left, f.Offset, f.Adding, f.ISR)
 }

@@ -51,7 +51,7 @@ func (c *Checker) onReplicaDirs(n int, f *view.ReplicaDirs) {
 			since = max(was.list[k].since, p.changedAt, node.Since)
 		}
 		if node.Overdue(c.now, timers.DirectoryAssignment, since, assignmentDelay) {
-			c.r.v12.Fail(-1, c.now, []string{p.name, nodeName(node.id)}, "n%d has not sent the log directory of %s to the controller, although the metadata has had a wrong one since %v",
+			c.r.v12.Fail(-1, c.now, &checks.Subject{Partition: p.name, Node: node.id}, "n%d has not sent the log directory of %s to the controller, although the metadata has had a wrong one since %v",
 				node.id, p.name, since)
 			since = c.now
 		}

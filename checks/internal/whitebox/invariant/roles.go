@@ -3,6 +3,7 @@ package invariant
 import (
 	"errors"
 
+	"trial/checks"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
@@ -57,7 +58,7 @@ func (c *Checker) onVolumeOffline(n int, f *view.VolumeOffline) {
 	c.nodes[n].offline = append(c.nodes[n].offline, f.Volume)
 	c.r.w26.Evaluated++
 	if errors.Is(f.Err, engine.ErrBadFile) || errors.Is(f.Err, engine.ErrExist) {
-		c.r.w26.Fail(-1, c.now, []string{nodeName(c.id(n))}, "n%d has taken volume %d offline because of an error of its own: %s", c.id(n), f.Volume, f.Reason)
+		c.r.w26.Fail(-1, c.now, &checks.Subject{Node: c.id(n)}, "n%d has taken volume %d offline because of an error of its own: %s", c.id(n), f.Volume, f.Reason)
 	}
 }
 

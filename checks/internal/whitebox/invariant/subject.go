@@ -31,9 +31,6 @@ func (c *Checker) complete(v *checks.Violation) {
 			v.Group = groupOf(f)
 		}
 	}
-	if v.Partition == v.Group { // a group can have the name of a partition
-		v.Partition, v.Offset = "", -1
-	}
 }
 
 func groupOf(f engine.Fact) string {
@@ -65,9 +62,9 @@ func groupOf(f engine.Fact) string {
 }
 
 // failAs reports a violation that is not about the fact that is being checked.
-func (c *Checker) failAs(s subject, rule *checks.Rule, objects []string, format string, args ...any) {
+func (c *Checker) failAs(s subject, rule *checks.Rule, format string, args ...any) {
 	was := c.subject
 	c.subject = s
-	rule.Fail(-1, c.now, objects, format, args...)
+	rule.Fail(-1, c.now, nil, format, args...)
 	c.subject = was
 }

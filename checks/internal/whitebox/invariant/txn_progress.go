@@ -34,7 +34,7 @@ func (c *Checker) checkApplied() {
 	}
 	if late != nil {
 		id := c.id(late.log.coordinator.node)
-		c.failAs(subject{node: id, txn: late.ID}, c.r.v12, nil, "n%d, coordinator of %s, has not applied the state of %q (%s) that it committed at %v", id, late.log.name, late.ID, showTxn(&late.TxnState), late.touched)
+		c.failAs(subject{node: id, txn: late.ID}, c.r.v12, "n%d, coordinator of %s, has not applied the state of %q (%s) that it committed at %v", id, late.log.name, late.ID, showTxn(&late.TxnState), late.touched)
 		late.idleScans = 0
 	}
 }

@@ -118,7 +118,6 @@ export interface Violation {
   name: string;
   at: number;
   reason: string; // what the checker found, one sentence
-  objects: string[];
   events?: string[];
   promise: string;
   node: number; // the broker that did it
