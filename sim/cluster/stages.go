@@ -1,6 +1,9 @@
 package cluster
 
-import "trial/sim/cluster/run"
+import (
+	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
+)
 
 // Stage is the run behind a simtest.Cluster, from its method Stage or from LiveCluster.Do. Virtual time passes only
 // while you wait. Use it from one goroutine; the same calls always give the same run. Its main methods:
@@ -33,19 +36,19 @@ type Stage = run.Stage
 //
 // Durations use clock.Duration, as in 6 * clock.Second. The remaining fields come from client.GroupConfig, and those
 // under Consumer from client.ConsumerConfig.
-type GroupConsumerConfig = run.GroupConsumerConfig
+type GroupConsumerConfig = scripted.GroupConsumerConfig
 
 // ShareConsumerConfig is the configuration of a simtest.ShareConsumer. With ManualPoll you poll. Otherwise each record
 // takes the WorkTime, and with Explicit the function Handle chooses its acknowledgement. The other fields are those of
 // client.ShareConfig.
-type ShareConsumerConfig = run.ShareConsumerConfig
+type ShareConsumerConfig = scripted.ShareConsumerConfig
 
 // ShareRecord is the record that ShareConsumerConfig.Handle gets, with the number of its Deliveries.
-type ShareRecord = run.ShareRecord
+type ShareRecord = scripted.ShareRecord
 
 // Errors of the simulated clients.
 var (
-	ErrDown       = run.ErrDown       // the client's process is not running
-	ErrCrashed    = run.ErrCrashed    // the client crashed before the response arrived
-	ErrNotInGroup = run.ErrNotInGroup // the consumer was removed from its group, or has not joined yet
+	ErrDown       = scripted.ErrDown       // the client's process is not running
+	ErrCrashed    = scripted.ErrCrashed    // the client crashed before the response arrived
+	ErrNotInGroup = scripted.ErrNotInGroup // the consumer was removed from its group, or has not joined yet
 )

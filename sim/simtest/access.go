@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"trial/sim/cluster"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // User is a user of the cluster, with its password. Its mechanism is for simulated clients: "PLAIN", "SCRAM-SHA-256" (the
@@ -26,38 +26,38 @@ func (c *Cluster) RunAs(user string, clients ...string) {
 
 // AddACL adds an ACL, as in "allow alice read topic orders", and waits for the result. As in Kafka, the controller has
 // then committed the change, and each broker applies it a little later.
-func (c *Cluster) AddACL(acl string) error { return c.change("AddACL", acl, (*run.Admin).AddACL) }
+func (c *Cluster) AddACL(acl string) error { return c.change("AddACL", acl, (*scripted.Admin).AddACL) }
 
 // RemoveACL removes an ACL and waits for the result.
 func (c *Cluster) RemoveACL(acl string) error {
-	return c.change("RemoveACL", acl, (*run.Admin).RemoveACL)
+	return c.change("RemoveACL", acl, (*scripted.Admin).RemoveACL)
 }
 
 // SetUser creates a SCRAM user, or changes its password, and waits for the result. Simulated clients that are created
 // later use this password.
 func (c *Cluster) SetUser(name, password string) error {
-	return c.change("SetUser", name, func(a *run.Admin, name string) *run.Asked { return a.SetUser(name, password) })
+	return c.change("SetUser", name, func(a *scripted.Admin, name string) *scripted.Asked { return a.SetUser(name, password) })
 }
 
 // RemoveUser removes a user's SCRAM credentials and waits for the result. Open sessions continue. PLAIN passwords keep
 // working, because Kafka reads them from a JAAS file.
 func (c *Cluster) RemoveUser(name string) error {
-	return c.change("RemoveUser", name, (*run.Admin).RemoveUser)
+	return c.change("RemoveUser", name, (*scripted.Admin).RemoveUser)
 }
 
 // SetQuota sets a quota, as in "user alice producer_byte_rate=1048576", and waits for the result.
 func (c *Cluster) SetQuota(quota string) error {
-	return c.change("SetQuota", quota, (*run.Admin).SetQuota)
+	return c.change("SetQuota", quota, (*scripted.Admin).SetQuota)
 }
 
 // RemoveQuota removes quotas, written as for SetQuota, and waits for the result.
 func (c *Cluster) RemoveQuota(quota string) error {
-	return c.change("RemoveQuota", quota, (*run.Admin).RemoveQuota)
+	return c.change("RemoveQuota", quota, (*scripted.Admin).RemoveQuota)
 }
 
-func (c *Cluster) change(method, text string, do func(*run.Admin, string) *run.Asked) error {
+func (c *Cluster) change(method, text string, do func(*scripted.Admin, string) *scripted.Asked) error {
 	c.script.call(c, "%s %s", method, text)
-	return c.ask(func(a *run.Admin) *run.Asked { return do(a, text) })
+	return c.ask(func(a *scripted.Admin) *scripted.Asked { return do(a, text) })
 }
 
 // TLSConfig returns a TLS client configuration for the brokers, which accept TLS on every address. If user isn't empty,

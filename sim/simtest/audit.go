@@ -12,7 +12,7 @@ import (
 	"trial/internal/service/rounds"
 	"trial/internal/service/sequence"
 	"trial/internal/xslices"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // commitLine implements sequence.Run.CommitLine. The real client of a LiveCluster.Service commits on a goroutine of its own, so
@@ -90,8 +90,8 @@ func (e *Effects) awaitCommits(p promise.Kind, of promise.Records) {
 
 // needsCommits implements promise.CommitWait.NeedsCommits. Only simulated clients show that they don't keep their offsets elsewhere.
 func (c *Cluster) needsCommits(group string) bool {
-	members := xslices.Filter(c.stage.Members(), func(g *run.GroupConsumer) bool { return g.Group() == group })
-	if c.live != nil || slices.ContainsFunc(members, run.MayResumeElsewhere) {
+	members := xslices.Filter(c.stage.Members(), func(g *scripted.GroupConsumer) bool { return g.Group() == group })
+	if c.live != nil || slices.ContainsFunc(members, scripted.MayResumeElsewhere) {
 		return false
 	}
 	// A service may also compare each record with an offset in the database, and seek only if it is behind.

@@ -5,7 +5,7 @@ import (
 
 	"trial/internal/intern"
 	"trial/internal/xslices"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // Sender is a [Producer] or a [TransactionalProducer]. For a transactional producer, only records in committed
@@ -71,12 +71,12 @@ type receipt struct {
 	offset            int64
 }
 
-func (seen received) add(r *run.Record) {
+func (seen received) add(r *scripted.Record) {
 	seen[receiptOf(r.Topic, r.Partition, r.Offset, r.Key, r.Value)] = true
 	seen[receiptOf(r.Topic, r.Partition, -1, r.Key, r.Value)] = true // with acks=0 the producer knows no offset
 }
 
-func (seen received) has(s *run.Sent) bool {
+func (seen received) has(s *scripted.Sent) bool {
 	return seen[receiptOf(s.Topic, s.Partition, s.Offset, s.Key, s.Value)]
 }
 

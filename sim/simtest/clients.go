@@ -11,19 +11,20 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // Producer is a simulated producer. It uses the Java producer's defaults: acks=all, idempotence, and retries for two
 // minutes.
 type Producer struct {
 	c       *Cluster
-	p       *run.Producer
+	p       *scripted.Producer
 	sent    []*Sent
 	settled int // so many of the first records are known to have an outcome
 	due     int // records of SendEvery that are not sent yet
 
-	required int16                      // acks
-	txns     *run.TransactionalProducer // nil without transactions
+	required int16                           // acks
+	txns     *scripted.TransactionalProducer // nil without transactions
 }
 
 // ackedAt returns when a record was acknowledged, or the commit of its transaction. ok is false if it was not.
@@ -38,7 +39,7 @@ func (p *Producer) ackedAt(s *Sent) (at clock.Instant, ok bool) {
 type Sent struct {
 	Topic, Key, Value string
 	c                 *Cluster
-	s                 *run.Sent
+	s                 *scripted.Sent
 	at                time.Duration // when it was sent
 	txn               *transaction  // nil without a transaction
 }
@@ -91,7 +92,7 @@ func (p *Producer) SendTo(topic string, partition int, key, value string) *Sent 
 
 // block makes a service wait as Java's send does, until the producer has the topic's metadata and room for the record.
 func (p *Producer) block(m *Sent) *Sent {
-	returns := func() bool { return !run.SendBlocks(p.p, m.s) }
+	returns := func() bool { return !scripted.SendBlocks(p.p, m.s) }
 	for t := p.c.thread; t != nil && !returns(); {
 		_ = t.until("", p.c.cfg.Limit, recheck, returns) // max.block.ms ends the wait
 	}
@@ -103,7 +104,7 @@ func (p *Producer) send(topic string, partition int, key, value string) *Sent {
 }
 
 // add notes a record that was passed to the client.
-func (p *Producer) add(topic, key, value string, s *run.Sent) *Sent {
+func (p *Producer) add(topic, key, value string, s *scripted.Sent) *Sent {
 	at := time.Duration(p.c.stage.Now()) // during an event of the cluster, the clock of the goroutines may be ahead
 	p.c.noteStep()
 	m := &Sent{Topic: topic, Key: key, Value: value, c: p.c, at: at, s: s}
@@ -144,7 +145,7 @@ func (p *Producer) SendEvery(every time.Duration, n int, topic string, record fu
 func (p *Producer) Close() { p.c.closeClient(p.name(), "producer", p.p) }
 
 // closeClient waits until a client is closed. A second call has no effect.
-func (c *Cluster) closeClient(name, kind string, which run.Closable) {
+func (c *Cluster) closeClient(name, kind string, which scripted.Closable) {
 	closed := c.startClose(name, kind, which)
 	c.block("Close of "+name, closed)
 }
@@ -152,10 +153,10 @@ func (c *Cluster) closeClient(name, kind string, which run.Closable) {
 // closePatience is far above the default timeouts of a client.
 const closePatience = 15 * time.Minute
 
-func (c *Cluster) startClose(name, kind string, which run.Closable) (closed func() bool) {
+func (c *Cluster) startClose(name, kind string, which scripted.Closable) (closed func() bool) {
 	defer c.own()()
 	c.script.call(c, "%s closes its %s", name, kind)
-	return run.CloseClient(which)
+	return scripted.CloseClient(which)
 }
 
 // Sent returns the records sent so far, in order.
@@ -236,7 +237,7 @@ func (s *Sent) Offset() int64 {
 // partitions from the beginning again. A service uses a [StandaloneConsumer].
 type Consumer struct {
 	c *Cluster
-	k *run.Consumer
+	k *scripted.Consumer
 }
 
 // Consumer starts a consumer that belongs to no group, and reads all partitions of the topics from the beginning. It
@@ -253,7 +254,7 @@ func (c *Cluster) Consumer(name string, topics ...string) *Consumer {
 			c.fatal(c.where(), "consumer %s: there is no topic %s", name, t)
 		}
 		for p := range n {
-			k.Assign(t, int32(p), run.FromStart)
+			k.Assign(t, int32(p), scripted.FromStart)
 		}
 	}
 	return &Consumer{c: c, k: k}
@@ -275,8 +276,8 @@ func (k *Consumer) Records() []Record {
 }
 
 // deliveredRecords converts records of package cluster.
-func deliveredRecords(rs []run.Record) []Record {
-	return xslices.Map(rs, func(r run.Record) Record {
+func deliveredRecords(rs []scripted.Record) []Record {
+	return xslices.Map(rs, func(r scripted.Record) Record {
 		got := promise.Record{Topic: r.Topic, Partition: int(r.Partition), Offset: r.Offset, At: time.Duration(r.At)}
 		return Record(got.With(r.Key, r.Value).WithHeaders(r.Headers))
 	})

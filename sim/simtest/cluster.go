@@ -15,6 +15,7 @@ import (
 	"trial/internal/verdict"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // Cluster is the simulated cluster for one run. In [Run], use it only from the test function and its services, never
@@ -30,7 +31,7 @@ type Cluster struct {
 	stage      *cluster.Stage
 	live       *live // nil in a run of Run
 	rng        *rand.Rand
-	admin      *run.Admin
+	admin      *scripted.Admin
 	producers  []*Producer
 	callers    []Caller // guarded by mu
 	feeds      []*feed
@@ -264,20 +265,20 @@ func (c *Cluster) Stage() *cluster.Stage { return c.stage }
 func (c *Cluster) CreateTopic(t Topic) error {
 	c.script.call(c, "CreateTopic %s", t.Name)
 	c.noteSettings(settings(t.Set)...)
-	return c.ask(func(a *run.Admin) *run.Asked { return a.CreateTopic(c.cfg.topic(t)) })
+	return c.ask(func(a *scripted.Admin) *scripted.Asked { return a.CreateTopic(c.cfg.topic(t)) })
 }
 
 // DeleteTopic deletes a topic and waits for the result.
 func (c *Cluster) DeleteTopic(name string) error {
 	c.script.call(c, "DeleteTopic %s", name)
-	return c.ask(func(a *run.Admin) *run.Asked { return a.DeleteTopic(name) })
+	return c.ask(func(a *scripted.Admin) *scripted.Asked { return a.DeleteTopic(name) })
 }
 
 // CreatePartitions increases the number of partitions of a topic to count and waits for
 // the result.
 func (c *Cluster) CreatePartitions(topic string, count int) error {
 	c.script.call(c, "CreatePartitions %s %d", topic, count)
-	return c.ask(func(a *run.Admin) *run.Asked { return a.CreatePartitions(topic, clamp32(count)) })
+	return c.ask(func(a *scripted.Admin) *scripted.Asked { return a.CreatePartitions(topic, clamp32(count)) })
 }
 
 // Reassign starts to move a partition to other brokers, the preferred leader first. Their number is its new replication factor. As
@@ -304,7 +305,9 @@ func (c *Cluster) reassign(topic string, partition int, brokers []string) error 
 	if partition < 0 {
 		c.misuse("partition %d of %s can't exist", partition, topic)
 	}
-	return c.ask(func(a *run.Admin) *run.Asked { return run.Reassign(a, topic, clamp32(partition), brokers) })
+	return c.ask(func(a *scripted.Admin) *scripted.Asked {
+		return scripted.Reassign(a, topic, clamp32(partition), brokers)
+	})
 }
 
 // SetTopicConfig sets a config of a topic and waits for the result. The value "" restores the default. The checkers
@@ -312,7 +315,7 @@ func (c *Cluster) reassign(topic string, partition int, brokers []string) error 
 func (c *Cluster) SetTopicConfig(topic, key, value string) error {
 	c.script.call(c, "SetTopicConfig %s %s=%s", topic, key, value)
 	c.noteSettings(cluster.Setting{Key: key, Value: value})
-	return c.ask(func(a *run.Admin) *run.Asked { return a.SetTopicConfig(topic, key, value) })
+	return c.ask(func(a *scripted.Admin) *scripted.Asked { return a.SetTopicConfig(topic, key, value) })
 }
 
 // SetGroupConfig sets a config of a group, such as share.delivery.count.limit, and waits for the result. The value ""
@@ -320,7 +323,7 @@ func (c *Cluster) SetTopicConfig(topic, key, value string) error {
 func (c *Cluster) SetGroupConfig(group, key, value string) error {
 	c.script.call(c, "SetGroupConfig %s %s=%s", group, key, value)
 	c.noteSettings(cluster.Setting{Key: key, Value: value})
-	return c.ask(func(a *run.Admin) *run.Asked {
+	return c.ask(func(a *scripted.Admin) *scripted.Asked {
 		return a.SetGroupConfigs(group, cluster.Setting{Key: key, Value: value})
 	})
 }
@@ -330,7 +333,7 @@ func (c *Cluster) configureGroups() {
 	const attempts = 5
 	for _, g := range c.cfg.Groups {
 		c.noteSettings(settings(g.Set)...)
-		set := func(a *run.Admin) *run.Asked { return a.SetGroupConfigs(g.Name, settings(g.Set)...) }
+		set := func(a *scripted.Admin) *scripted.Asked { return a.SetGroupConfigs(g.Name, settings(g.Set)...) }
 		err := c.ask(set)
 		for n := 1; err != nil && n < attempts; n++ {
 			c.judge(c.runFor(10 * time.Second))
@@ -343,7 +346,7 @@ func (c *Cluster) configureGroups() {
 // adminName is the name of the client node that sends the admin requests.
 const adminName = "admin"
 
-func (c *Cluster) ask(what func(*run.Admin) *run.Asked) error {
+func (c *Cluster) ask(what func(*scripted.Admin) *scripted.Asked) error {
 	c.disturb()
 	asked := c.start(what)
 	c.must(c.until(asked.What, c.cfg.Limit, func() bool { defer c.own()(); return asked.Done() }))
@@ -355,7 +358,7 @@ func (c *Cluster) ask(what func(*run.Admin) *run.Asked) error {
 }
 
 // start begins a request of the admin client.
-func (c *Cluster) start(what func(*run.Admin) *run.Asked) *run.Asked {
+func (c *Cluster) start(what func(*scripted.Admin) *scripted.Asked) *scripted.Asked {
 	defer c.own()()
 	if c.admin == nil {
 		a, err := c.stage.Admin(adminName, c.stage.AsSuperUser)

@@ -10,12 +10,13 @@ import (
 	"trial/clock"
 	"trial/internal/service/promise"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // consumer has the calls that a [GroupConsumer] and a [StandaloneConsumer] share.
 type consumer struct {
 	c *Cluster
-	g *run.GroupConsumer
+	g *scripted.GroupConsumer
 
 	pollErr   error // of the latest Poll
 	closed    bool
@@ -64,7 +65,7 @@ func (k *consumer) beginPoll(timeout time.Duration) {
 	switch {
 	case k.listening:
 		k.c.misuse("%s polls inside its own rebalance callback", k.g.Name())
-	case k.g.Group() == "" && len(run.Assigned(k.g)) == 0:
+	case k.g.Group() == "" && len(scripted.Assigned(k.g)) == 0:
 		k.c.misuse("%s polls a consumer without partitions; call Assign first", k.g.Name())
 	}
 }
@@ -80,7 +81,7 @@ func (k *consumer) use(format string, args ...any) (leave func()) {
 }
 
 // pollOnce polls until there are records, an error, or a rebalance callback to run.
-func (k *consumer) pollOnce(timeout time.Duration, broken bool) *run.Polled {
+func (k *consumer) pollOnce(timeout time.Duration, broken bool) *scripted.Polled {
 	c := k.c
 	p, limit := k.startPoll(timeout), c.cfg.Limit+max(timeout, 0)
 	isOver := func() bool {
@@ -101,7 +102,7 @@ func (k *consumer) pollOnce(timeout time.Duration, broken bool) *run.Polled {
 	return p
 }
 
-func (k *consumer) startPoll(timeout time.Duration) *run.Polled {
+func (k *consumer) startPoll(timeout time.Duration) *scripted.Polled {
 	defer k.c.own()()
 	p, err := k.g.Poll(clock.Duration(timeout))
 	if err != nil {
@@ -120,13 +121,13 @@ func (k *consumer) polled(records []Record) []Record {
 }
 
 // hasCallback reports whether the consumer's service has a rebalance callback to run.
-func (k *consumer) hasCallback() bool { return run.HasCallback(k.g) && !k.listening }
+func (k *consumer) hasCallback() bool { return scripted.HasCallback(k.g) && !k.listening }
 
 func (k *consumer) runCallbacks() {
 	k.listening = true
 	defer func() { k.listening = false }()
-	for run.HasCallback(k.g) {
-		run.TakeCallback(k.g)()
+	for scripted.HasCallback(k.g) {
+		scripted.TakeCallback(k.g)()
 	}
 }
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"trial/client"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // TopicPartition names a partition, with the fields Topic (a string) and Partition (an int32). It prints as orders-0.
@@ -23,7 +23,7 @@ func (k *StandaloneConsumer) Assign(parts ...TopicPartition) {
 			k.c.misuse("Assign of %s: there is no partition %v", k.g.Name(), p)
 		}
 	}
-	run.Assign(k.g, parts)
+	scripted.Assign(k.g, parts)
 }
 
 // PartitionsFor returns all partitions of a topic, or none if it doesn't exist.
@@ -37,7 +37,7 @@ func (k *consumer) PartitionsFor(topic string) (parts []TopicPartition) {
 // AssignedPartitions returns the partitions that the consumer reads, like Java's assignment.
 func (k *consumer) AssignedPartitions() []TopicPartition {
 	defer k.c.own()()
-	return run.Assigned(k.g)
+	return scripted.Assigned(k.g)
 }
 
 // Seek makes the next Poll continue at an offset, and the next commit has that offset. If it is outside the log,
@@ -46,26 +46,26 @@ func (k *consumer) AssignedPartitions() []TopicPartition {
 func (k *consumer) Seek(p TopicPartition, offset int64) error {
 	defer k.use("seeks %v@%d", p, offset)()
 	if offset < 0 {
-		return fmt.Errorf("%v@%d: %w", p, offset, run.ErrNegativeOffset)
+		return fmt.Errorf("%v@%d: %w", p, offset, scripted.ErrNegativeOffset)
 	}
-	return run.Seek(k.g, p, offset)
+	return scripted.Seek(k.g, p, offset)
 }
 
 // SeekToBeginning seeks to the first offsets of the partitions, or of all assigned ones if you name none. As in Java, the
 // next Poll or Position looks them up.
 func (k *consumer) SeekToBeginning(parts ...TopicPartition) error {
-	return k.seekTo(run.FromStart, parts)
+	return k.seekTo(scripted.FromStart, parts)
 }
 
 // SeekToEnd is SeekToBeginning for the offsets that EndOffsets returns.
-func (k *consumer) SeekToEnd(parts ...TopicPartition) error { return k.seekTo(run.FromEnd, parts) }
+func (k *consumer) SeekToEnd(parts ...TopicPartition) error { return k.seekTo(scripted.FromEnd, parts) }
 
 func (k *consumer) seekTo(which int64, parts []TopicPartition) error {
 	defer k.use("seeks %v@%d", parts, which)()
 	if len(parts) == 0 {
-		parts = run.Assigned(k.g)
+		parts = scripted.Assigned(k.g)
 	}
-	return forEach(parts, func(p TopicPartition) error { return run.Seek(k.g, p, which) })
+	return forEach(parts, func(p TopicPartition) error { return scripted.Seek(k.g, p, which) })
 }
 
 // Pause stops Poll from returning records of the partitions until Resume. Keep polling meanwhile, or the consumer leaves
@@ -74,13 +74,13 @@ func (k *consumer) seekTo(which int64, parts []TopicPartition) error {
 // client.ErrNotAssigned.
 func (k *consumer) Pause(parts ...TopicPartition) error {
 	defer k.use("pauses %v", parts)()
-	return forEach(parts, func(p TopicPartition) error { return run.SetPaused(k.g, p, true) })
+	return forEach(parts, func(p TopicPartition) error { return scripted.SetPaused(k.g, p, true) })
 }
 
 // Resume ends the Pause of the partitions. It has the same error.
 func (k *consumer) Resume(parts ...TopicPartition) error {
 	defer k.use("resumes %v", parts)()
-	return forEach(parts, func(p TopicPartition) error { return run.SetPaused(k.g, p, false) })
+	return forEach(parts, func(p TopicPartition) error { return scripted.SetPaused(k.g, p, false) })
 }
 
 func forEach(parts []TopicPartition, do func(TopicPartition) error) error {
@@ -95,7 +95,7 @@ func forEach(parts []TopicPartition, do func(TopicPartition) error) error {
 // Paused returns the partitions that are paused.
 func (k *consumer) Paused() []TopicPartition {
 	defer k.c.own()()
-	return run.Paused(k.g)
+	return scripted.Paused(k.g)
 }
 
 // Position returns the offset at which the next Poll continues in an assigned partition. It is past the transaction markers
@@ -103,7 +103,7 @@ func (k *consumer) Paused() []TopicPartition {
 // position must be looked up, Position blocks for at most default.api.timeout.ms, and then returns client.ErrTimeout.
 func (k *consumer) Position(p TopicPartition) (int64, error) {
 	leave := k.use("asks for the position of %v", p)
-	a := run.Position(k.g, p)
+	a := scripted.Position(k.g, p)
 	leave()
 	k.c.result(a)
 	return a.Offset, a.Err
@@ -113,17 +113,17 @@ func (k *consumer) Position(p TopicPartition) (int64, error) {
 // high watermark, or with [ReadCommitted] the last stable offset, which stays before the first open transaction. It blocks
 // for at most default.api.timeout.ms, and then returns client.ErrTimeout.
 func (k *consumer) EndOffsets(parts ...TopicPartition) (map[TopicPartition]int64, error) {
-	return k.listOffsets(run.FromEnd, parts)
+	return k.listOffsets(scripted.FromEnd, parts)
 }
 
 // BeginningOffsets is EndOffsets for the log start offsets.
 func (k *consumer) BeginningOffsets(parts ...TopicPartition) (map[TopicPartition]int64, error) {
-	return k.listOffsets(run.FromStart, parts)
+	return k.listOffsets(scripted.FromStart, parts)
 }
 
 func (k *consumer) listOffsets(which int64, parts []TopicPartition) (found map[TopicPartition]int64, _ error) {
 	leave := k.use("asks for the offsets %d of %v", which, parts)
-	a := run.ListOffsets(k.g, slices.Clone(parts), which, &found)
+	a := scripted.ListOffsets(k.g, slices.Clone(parts), which, &found)
 	leave()
 	k.c.result(a)
 	return found, a.Err

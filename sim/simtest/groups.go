@@ -6,7 +6,7 @@ import (
 
 	"trial/client"
 	"trial/sim/cluster"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // GroupConfig is the configuration of a GroupConsumer, with the defaults of Java's consumer. [Earliest],
@@ -162,7 +162,7 @@ func (g *GroupConsumer) Assignment() []string {
 func (g *GroupConsumer) GroupStable() Condition {
 	if g.c.thread != nil {
 		defer g.c.own()()
-		run.JoinWithoutPolls(g.g)
+		scripted.JoinWithoutPolls(g.g)
 		g.attended = true
 	}
 	return Condition{
@@ -220,7 +220,7 @@ func (g *GroupConsumer) HasAllOf(p Sender) Condition {
 }
 
 // trouble names the usual reasons why a consumer does not get records.
-func trouble(g *run.GroupConsumer) string {
+func trouble(g *scripted.GroupConsumer) string {
 	text := ""
 	if err := g.Err(); err != nil {
 		text += fmt.Sprintf("; %s has left its group: %v", g.Name(), err)

@@ -13,7 +13,7 @@ import (
 
 	"trial/client"
 	"trial/clock"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // passes runs a function once and reports its failures.
@@ -103,7 +103,7 @@ func TestARebalanceWaitsForThePoll(t *testing.T) {
 		c.Check(len(b.Assignment()) == 2, "a has not polled, but b has only %v", b.Assignment())
 		commit = a.Commit()
 		c.Await(commit.Settled())
-		c.Check(errors.Is(commit.Err(), run.ErrNotInGroup), "a removed consumer got %v", commit.Err())
+		c.Check(errors.Is(commit.Err(), scripted.ErrNotInGroup), "a removed consumer got %v", commit.Err())
 		a.Poll(10 * time.Second)
 		c.Await(a.GroupStable())
 	})

@@ -13,7 +13,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // Apache Kafka 4.4.0 gives the same answers in these tests.
@@ -121,7 +121,7 @@ func TestRetentionFirstRunsAfterTheInitialTaskDelay(t *testing.T) {
 			shop := c.Producer("shop")
 			shop.Send("orders", "", "old")
 			c.Await(shop.Settled())
-			for c.query(func(a *run.Admin) *run.Asked { return run.LogOffset(a, "orders", 0, run.FromStart) }) == 0 && c.Now() < time.Minute {
+			for c.query(func(a *scripted.Admin) *scripted.Asked { return scripted.LogOffset(a, "orders", 0, scripted.FromStart) }) == 0 && c.Now() < time.Minute {
 				c.RunFor(time.Second / 2)
 			}
 			c.Check(c.Now() >= want && c.Now() < want+4*time.Second, "the record was deleted at %v, want about %v", c.Now(), want)

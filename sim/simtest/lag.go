@@ -7,7 +7,7 @@ import (
 
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // CommittedOffset returns the offset that a group has committed in a partition, or -1 if there is none. Offsets in an
@@ -17,7 +17,9 @@ func (c *Cluster) CommittedOffset(group, topic string, partition int) int64 {
 	if partition < 0 || partition >= c.Partitions(topic) {
 		c.misuse("CommittedOffset: there is no partition %s-%d", topic, partition)
 	}
-	return c.query(func(a *run.Admin) *run.Asked { return run.CommittedOffset(a, group, topic, int32(partition)) })
+	return c.query(func(a *scripted.Admin) *scripted.Asked {
+		return scripted.CommittedOffset(a, group, topic, int32(partition))
+	})
 }
 
 // Lag returns how far a group is behind in a topic: the high watermark minus the [Cluster.CommittedOffset], summed over
@@ -30,19 +32,19 @@ func (c *Cluster) Lag(group, topic string) (lag int64) {
 	}
 	for p := range partitions {
 		offset := func(which int64) int64 {
-			return c.query(func(a *run.Admin) *run.Asked { return run.LogOffset(a, topic, int32(p), which) })
+			return c.query(func(a *scripted.Admin) *scripted.Asked { return scripted.LogOffset(a, topic, int32(p), which) })
 		}
 		from := c.CommittedOffset(group, topic, p)
 		if from < 0 {
-			from = offset(run.FromStart)
+			from = offset(scripted.FromStart)
 		}
-		lag += max(offset(run.FromEnd)-from, 0)
+		lag += max(offset(scripted.FromEnd)-from, 0)
 	}
 	return lag
 }
 
 // query repeats a request of the admin client until it returns an offset.
-func (c *Cluster) query(what func(*run.Admin) *run.Asked) int64 {
+func (c *Cluster) query(what func(*scripted.Admin) *scripted.Asked) int64 {
 	const backoff = 100 * time.Millisecond
 	for end := c.Now() + c.cfg.Limit; ; c.judge(c.runFor(backoff)) {
 		asked := c.start(what)
@@ -67,7 +69,7 @@ var errNoResponse = errors.New("no response")
 // for real clients.
 func (c *Cluster) Rebalances(group string) int {
 	defer c.own()()
-	if c.live != nil && run.HasMembers(c.stage, group) {
+	if c.live != nil && c.stage.HasMembers(group) {
 		c.misuse("Rebalances: in Live it counts only for real clients, and group %s has a GroupConsumer; use simtest.Run", group)
 	}
 	return xslices.Count(c.saw.Tap.Churn(), func(x wiretap.Churn) bool { return !x.Fencing && x.Group == group })

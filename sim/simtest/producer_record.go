@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"trial/client"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // ProducerRecord is a record for SendRecord.
@@ -31,7 +31,7 @@ func (p *Producer) SendRecord(r ProducerRecord) *Sent {
 func (t *TransactionalProducer) SendRecord(r ProducerRecord) *Sent {
 	defer t.p.c.own()()
 	partition, key, value, headers := t.p.encode(r)
-	s, err := run.SendInTransaction(t.t, r.Topic, partition, key, value, headers, 0)
+	s, err := scripted.SendInTransaction(t.t, r.Topic, partition, key, value, headers, 0)
 	t.use("Send", err)
 	m := t.p.add(r.Topic, r.Key, r.Value, s)
 	m.txn = t.latest
@@ -79,7 +79,7 @@ func (p *Producer) Flush() {
 	c := p.c
 	leave := c.own()
 	c.script.call(c, "%s flushes", p.name())
-	run.Flush(p.p)
+	scripted.Flush(p.p)
 	end := len(p.sent)
 	leave()
 	c.block("Flush of "+p.name(), func() bool {

@@ -378,7 +378,7 @@ func (c *Cluster) finish(want string) outcome {
 		o.result.Events = run.EventsSoFar(c.stage)
 		c.stage.Abandon()
 	} else {
-		run.EndMachines(c.stage)
+		c.stage.EndMachines()
 		run.RestartStopping(c.stage)
 		o.result = c.stage.Finish()
 		c.verdict(&o.result)

@@ -14,6 +14,7 @@ import (
 	"trial/internal/wire"
 	"trial/internal/wiretap"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // InSendOrder fails the test if a topic has two records with the same producer, key and partition in another order than
@@ -110,7 +111,7 @@ func (c *Cluster) readLog(topic string) topicLog {
 	c.must(err)
 	for p := range log {
 		log[p] = map[int64]history.RecordID{}
-		reader.Assign(topic, int32(p), run.FromStart)
+		reader.Assign(topic, int32(p), scripted.FromStart)
 	}
 	c.await(c.limitForGroups(), []Condition{{
 		what:  name + " at the end of " + topic + ", past all open transactions",

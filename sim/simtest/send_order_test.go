@@ -10,7 +10,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/internal/service/coverage"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 func withoutIdempotence(cfg *client.ProducerConfig) { cfg.EnableIdempotence = false }
@@ -89,7 +89,7 @@ func TestWhatCountsAsASwap(t *testing.T) {
 	} {
 		var sends []placed
 		for i, offset := range x.acked {
-			s := &run.Sent{Record: history.RecordID(i + 1), Offset: offset, Outcome: history.OK}
+			s := &scripted.Sent{Record: history.RecordID(i + 1), Offset: offset, Outcome: history.OK}
 			if offset < 0 {
 				s.Outcome = history.Info
 			}

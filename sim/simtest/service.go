@@ -10,7 +10,7 @@ import (
 	"trial/faults"
 	"trial/internal/program/clientlink"
 	"trial/sim/bubble"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // Service runs your code on simulated clients. Each instance gets its own machine: Service("payments", 3, main) starts
@@ -44,7 +44,7 @@ func (c *Cluster) Service(name string, replicas int, main func(p *Process) error
 	for i := range replicas {
 		m := &replica{service: s, name: fmt.Sprint(name, "-", i+1)}
 		c.replicas[m.name] = m
-		c.must(run.StartMachine(c.stage, m.name, func(host *run.Process) run.Code { return c.newThread(m, host) }))
+		c.must(c.stage.StartMachine(m.name, func(host *scripted.Process) scripted.Code { return c.newThread(m, host) }))
 		s.machines = append(s.machines, m.name)
 	}
 	if c.services = append(c.services, s); c.clock == nil {
@@ -131,7 +131,7 @@ func (p *Process) Consumer(change ...func(*GroupConfig)) (k *StandaloneConsumer)
 	p.start(func(c *Cluster) {
 		c.script.call(c, "Consumer of %s", p.Name())
 		c.newClient(p.Name())
-		g, err := run.StandaloneConsumer(c.stage, p.Name(), watchDurations(c, change)...)
+		g, err := c.stage.StandaloneConsumer(p.Name(), watchDurations(c, change)...)
 		c.must(err)
 		k = &StandaloneConsumer{consumer{c: c, g: g}}
 	})

@@ -12,6 +12,7 @@ import (
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // ShareConfig is the configuration of a ShareConsumer, with Kafka's names and the defaults of Java's share consumer.
@@ -67,7 +68,7 @@ type ShareRecord struct {
 }
 
 func sharedRecord(r cluster.ShareRecord) ShareRecord {
-	return ShareRecord{deliveredRecords([]run.Record{r.Record})[0], int(r.Deliveries), &r}
+	return ShareRecord{deliveredRecords([]scripted.Record{r.Record})[0], int(r.Deliveries), &r}
 }
 
 func sharedRecords(all []cluster.ShareRecord) []ShareRecord {
@@ -78,7 +79,7 @@ func sharedRecords(all []cluster.ShareRecord) []ShareRecord {
 // and it restarts as a new member.
 type ShareConsumer struct {
 	c *Cluster
-	s *run.ShareConsumer
+	s *scripted.ShareConsumer
 }
 
 // ShareConsumer starts a share group member on its own node, which faults can target by name. By default it polls
@@ -128,7 +129,7 @@ func (s *ShareConsumer) Poll(timeout time.Duration) []ShareRecord {
 	return sharedRecords(p.Records)
 }
 
-func (s *ShareConsumer) startPoll(timeout time.Duration) *run.SharePolled {
+func (s *ShareConsumer) startPoll(timeout time.Duration) *scripted.SharePolled {
 	defer s.c.own()()
 	s.needPolls("Poll")
 	s.c.script.call(s.c, "%s polls for %v", s.s.Name(), timeout)
@@ -152,7 +153,7 @@ func (s *ShareConsumer) Acknowledge(r ShareRecord, how Acknowledgement) {
 	if r.held != nil {
 		err = s.s.Acknowledge(*r.held, how)
 	}
-	if err != nil && !errors.Is(err, run.ErrCrashed) {
+	if err != nil && !errors.Is(err, scripted.ErrCrashed) {
 		s.c.fatal(s.c.where(), "%s cannot acknowledge %v: %v", s.s.Name(), r.Record, err)
 	}
 	s.c.script.call(s.c, "%s: %v %s-%d@%d", s.s.Name(), how, r.Topic, r.Partition, r.Offset)

@@ -11,6 +11,7 @@ import (
 	"trial/faults"
 	"trial/sim/bubble"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // thread is the goroutine of a Process. It runs only between two events, while the goroutine of the simulation waits for it.
@@ -18,7 +19,7 @@ import (
 type thread struct {
 	c       *Cluster
 	replica *replica
-	host    *run.Process
+	host    *scripted.Process
 	began   time.Duration
 	members []*consumer // its group consumers
 
@@ -39,7 +40,7 @@ type thread struct {
 // errHalted ends the waits of the test function after a service has failed the test.
 var errHalted = errors.New("a service has ended the run")
 
-func (c *Cluster) newThread(r *replica, host *run.Process) *thread {
+func (c *Cluster) newThread(r *replica, host *scripted.Process) *thread {
 	t := &thread{c: c, replica: r, host: host, began: c.Now()}
 	c.threads, r.from, r.to = append(c.threads, t), 0, 0
 	t.start(func() {
@@ -90,7 +91,7 @@ func (t *thread) exit(err error) {
 // crash ends the process as if its main function had returned an error. It does not return.
 func (t *thread) crash(err error) { t.outside(func() { t.exit(err) }) }
 
-// Continue implements run.Code.
+// Continue implements scripted.Code.
 func (t *thread) Continue() {
 	c := t.c
 	if i := slices.IndexFunc(t.members, (*consumer).hasCallback); t.returned && !c.halted && i >= 0 { // the process closes its clients
@@ -116,10 +117,10 @@ func (t *thread) Continue() {
 	}
 }
 
-// Stop implements run.Code.
+// Stop implements scripted.Code.
 func (t *thread) Stop() { t.stopping = true }
 
-// Ended implements run.Code. The goroutine waits until the run is over, because a kill runs no deferred call.
+// Ended implements scripted.Code. The goroutine waits until the run is over, because a kill runs no deferred call.
 func (t *thread) Ended() { t.dead = true }
 
 // giveTurn lets the thread run until it waits. It returns false if that takes longer than Config.Patience; the run cannot continue then.
@@ -218,7 +219,7 @@ func (t *thread) until(what string, limit time.Duration, every clock.Duration, c
 const errorTime = 10 * time.Millisecond
 
 // operation returns the operation of a client. A service waits for its result.
-func (c *Cluster) operation(a *run.Asked) *Operation {
+func (c *Cluster) operation(a *scripted.Asked) *Operation {
 	if c.thread != nil {
 		c.result(a)
 	}
@@ -226,7 +227,7 @@ func (c *Cluster) operation(a *run.Asked) *Operation {
 }
 
 // result waits for the result of a call.
-func (c *Cluster) result(a *run.Asked) {
+func (c *Cluster) result(a *scripted.Asked) {
 	c.block(a.What, a.Done)
 	if c.thread != nil && !a.OK() {
 		c.thread.sleep(errorTime)

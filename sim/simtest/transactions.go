@@ -10,7 +10,7 @@ import (
 	"trial/client"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // Operation is the result of a client call that takes time, such as a commit. In a service, the call blocks, so the
@@ -18,7 +18,7 @@ import (
 // c.Await(op.Settled()).
 type Operation struct {
 	c *Cluster
-	a *run.Asked
+	a *scripted.Asked
 }
 
 // Settled holds once the operation has a result.
@@ -57,19 +57,19 @@ func (o *Operation) Err() error {
 // (initTransactions).
 type TransactionalProducer struct {
 	p *Producer // the records of all transactions
-	t *run.TransactionalProducer
+	t *scripted.TransactionalProducer
 
 	latest *transaction
 }
 
 // transaction has the calls that tried to end a transaction.
 type transaction struct {
-	commits []*run.Asked
-	abort   *run.Asked // the latest one, or nil
+	commits []*scripted.Asked
+	abort   *scripted.Asked // the latest one, or nil
 }
 
 // broken returns the latest call that tried to end a transaction, if that has failed. x may be nil.
-func (x *transaction) broken() *run.Asked {
+func (x *transaction) broken() *scripted.Asked {
 	if x == nil {
 		return nil
 	}
@@ -88,9 +88,9 @@ func (x *transaction) state() *wiretap.Txn {
 	switch {
 	case x == nil:
 		return nil
-	case slices.ContainsFunc(x.commits, (*run.Asked).OK):
+	case slices.ContainsFunc(x.commits, (*scripted.Asked).OK):
 		return &wiretap.Txn{State: wiretap.TxnCommitted}
-	case slices.ContainsFunc(x.commits, func(a *run.Asked) bool { return a.Outcome != history.Fail }):
+	case slices.ContainsFunc(x.commits, func(a *scripted.Asked) bool { return a.Outcome != history.Fail }):
 		return &wiretap.Txn{State: wiretap.TxnEnding}
 	case x.abort != nil && x.abort.OK():
 		return &wiretap.Txn{State: wiretap.TxnAborted, Ended: time.Duration(x.abort.At)}
@@ -159,7 +159,7 @@ func (t *TransactionalProducer) SendOffsetsUnfenced(of *GroupConsumer) *Operatio
 	t.p.c.script.call(t.p.c, "%s sends the offsets of %s without its generation", t.name(), of.g.Name())
 	t.p.c.noteStep()
 	t.p.c.noteCommit()
-	a, err := run.SendOffsetsUnfenced(t.t, of.g)
+	a, err := scripted.SendOffsetsUnfenced(t.t, of.g)
 	t.use("SendOffsetsUnfenced", err)
 	return t.p.c.operation(a)
 }

@@ -55,7 +55,7 @@ var allowedImports = []allowedImport{
 	{"checks/internal/model/traffic", "reflect", "ValueOf", fieldsByName},
 	{"client/requests", "reflect", "ValueOf Value New MakeSlice Indirect Struct Slice String Pointer Bool Uint8", fieldsByName},
 	{"client/workload", "reflect", "ValueOf", "the fields of settings are read in the order of their declaration"},
-	{"sim/cluster/run", "runtime", "Callers CallersFrames", "where a test's callback panicked is shown with the verdict; it reaches no hash and no decision"},
+	{"sim/cluster/scripted", "runtime", "Callers CallersFrames", "where a test's callback panicked is shown with the verdict; it reaches no hash and no decision"},
 	{"sim", "runtime", "Stack", "where a program panicked is shown with the verdict; it reaches no hash and no decision"},
 }
 

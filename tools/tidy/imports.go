@@ -135,6 +135,8 @@ var ImportRules = []ImportRule{
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "the simulated cluster does not know the run that it is part of"},
 	{Of: []string{"sim/cluster/internal/audit"}, May: []string{"internal/wiretap", "sim/cluster/plan", "sim/cluster/world", "sim", "engine", "engine/kafka/view", "engine/kafka/ondemand", "checks/access", "clock", "internal/record", "internal/wire", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it reads frames, and not the engine's table of permissions"},
+	{Of: []string{"sim/cluster/scripted"}, May: []string{"sim/cluster/plan", "sim/cluster/world", "sim", "engine", "engine/kafka/...", "client", "client/workload", "checks", "checks/...", "clock", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "the clients know the cluster, and not the phases or the verdict of a run"},
 	{Of: []string{"sim/cluster/run"}, May: []string{"sim/cluster/where", "client/zookeeper", "internal/wiretap", "sim/cluster/internal/audit", "internal/reuse", "internal/table", "sim/cluster/plan", "sim/cluster/world", "sim", "faults", "engine", "engine/kafka/...", "client", "client/workload", "checks", "checks/...", "clock", "disk/simdisk", "internal/wire", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "a run takes any plan, whatever scenario it comes from"},
 	{Of: []string{"sim/cluster/compare"}, May: []string{"sim/cluster/plan", "sim/cluster/run", "engine", "engine/kafka/view", "checks", "clock", "internal/xslices"},
@@ -324,6 +326,7 @@ func (r *ImportRule) allows(pkg, imported string) bool {
 		return own == pkg || under(own, r.May...) || own == xkerrPackage && r.allows(pkg, kerrPackage) ||
 			own == "engine/kafka/weakness" && (pkg == "checks" || pkg == "engine/kafka/view" || under("checks", r.May...) || under("engine/kafka/view", r.May...)) ||
 			slices.Contains(partsOfPromise, own) && (pkg == promisePackage || under(promisePackage, r.May...)) ||
+			own == "sim/cluster/scripted" && (pkg == "sim/cluster/run" || under("sim/cluster/run", r.May...)) ||
 			own == "faults/catalog" && (pkg == "faults" || under("faults", r.May...))
 	}
 	if first, _, _ := strings.Cut(imported, "/"); !strings.Contains(first, ".") {

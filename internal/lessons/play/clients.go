@@ -10,6 +10,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // configs returns the settings with which an action has started a client, except those that a state has elsewhere.
@@ -81,31 +82,33 @@ func (x *snapshot) producer(out Producer) Producer {
 func (x *snapshot) addGroups() {
 	x.Groups = []Group{}
 	p, members := x.w.stage.Plan(), x.w.stage.MemberStates()
-	for _, name := range xslices.Distinct(xslices.Map(members, func(m run.MemberState) string { return m.Group })) {
-		x.Groups = append(x.Groups, x.group(name, xslices.Filter(members, func(m run.MemberState) bool { return m.Group == name }), &p))
+	for _, name := range xslices.Distinct(xslices.Map(members, func(m scripted.MemberState) string { return m.Group })) {
+		x.Groups = append(x.Groups, x.group(name, xslices.Filter(members, func(m scripted.MemberState) bool { return m.Group == name }), &p))
 	}
 	x.addShareGroups(&p)
 }
 
 // group returns a group as its coordinator has it. A member that was removed may still believe that it owns its partitions, so the
 // members are asked only while there is no coordinator.
-func (x *snapshot) group(name string, members []run.MemberState, p *plan.Plan) Group {
+func (x *snapshot) group(name string, members []scripted.MemberState, p *plan.Plan) Group {
 	g := Group{Name: name, Protocol: members[0].Protocol.String(), State: "no coordinator", Positions: []Position{}}
 	coordinator, found := run.GroupOf(x.w.stage, name)
 	if found {
 		g.State, g.Generation = cmp.Or(map[string]string{"Stable": "stable", "Empty": "empty"}[coordinator.State], "rebalancing"), coordinator.Generation
 	}
 	for _, part := range x.Partitions {
-		if slices.ContainsFunc(members, func(m run.MemberState) bool { return slices.Contains(m.Topics, part.Topic) }) {
+		if slices.ContainsFunc(members, func(m scripted.MemberState) bool { return slices.Contains(m.Topics, part.Topic) }) {
 			g.Positions = append(g.Positions, Position{Partition: part.Name, Offset: -1, Committed: -1})
 		}
 	}
-	for _, m := range slices.SortedStableFunc(slices.Values(members), func(a, b run.MemberState) int { return cmp.Compare(a.Generation, b.Generation) }) {
+	for _, m := range slices.SortedStableFunc(slices.Values(members), func(a, b scripted.MemberState) int { return cmp.Compare(a.Generation, b.Generation) }) {
 		for i := range g.Positions {
 			at := &g.Positions[i]
-			claim := xslices.Find(m.Owns, func(o *run.PartitionOffset) bool { return plan.PartitionName(o.Topic, o.Partition) == at.Partition })
+			claim := xslices.Find(m.Owns, func(o *scripted.PartitionOffset) bool {
+				return plan.PartitionName(o.Topic, o.Partition) == at.Partition
+			})
 			if slices.Contains(coordinator.Owns[m.Name], at.Partition) || !found && claim != nil {
-				at.Owner, at.Offset = m.Name, cmp.Or(claim, &run.PartitionOffset{Offset: -1}).Offset
+				at.Owner, at.Offset = m.Name, cmp.Or(claim, &scripted.PartitionOffset{Offset: -1}).Offset
 			}
 		}
 	}

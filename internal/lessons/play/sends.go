@@ -14,7 +14,7 @@ import (
 	"trial/internal/record"
 	"trial/internal/wire"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // sends follows the records of all producers.
@@ -130,7 +130,7 @@ func (s *sends) end(e history.Event) {
 }
 
 // whereabouts says what has become of a record of a "send" action.
-func (x *snapshot) whereabouts(m *run.Sent) string {
+func (x *snapshot) whereabouts(m *scripted.Sent) string {
 	what := "The record without a key"
 	if len(m.Key) > 0 {
 		what = "Key " + text(m.Key)

@@ -9,7 +9,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // sharing is what a share group has done in a partition.
@@ -87,7 +87,7 @@ func (x *snapshot) addShareGroups(p *plan.Plan) {
 	}
 }
 
-func (x *snapshot) addShareMember(g *Group, m *run.ShareConsumer, p *plan.Plan) {
+func (x *snapshot) addShareMember(g *Group, m *scripted.ShareConsumer, p *plan.Plan) {
 	r := entry(x.w.reads, m.Name())
 	out := Member{
 		Name: m.Name(), State: x.w.condition(m.Name()), Received: r.received, Again: r.again, Working: int64(m.Working()),

@@ -10,6 +10,7 @@ import (
 	"trial/engine/kafka/view"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // watch collects what happens in a run, for the states.
@@ -21,7 +22,7 @@ type watch struct {
 	spans     run.FaultSpans
 	committed map[string]view.PartitionRegistered // by partition; it outlasts the brokers
 	failed    error                               // of the latest action
-	sent      *run.Sent                           // by the latest "send" action
+	sent      *scripted.Sent                      // by the latest "send" action
 	sentAt    clock.Instant
 	rate      rate
 	since     map[string]clock.Instant // the latest change of each node

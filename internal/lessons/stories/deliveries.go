@@ -9,7 +9,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // deliveries counts how often a group has processed the records that were sent.
@@ -37,7 +37,7 @@ func (r *Run) deliveries(consumer string) (d deliveries) {
 }
 
 // passed returns a function that reports whether the group of a consumer is past a record.
-func (r *Run) passed(consumer string) func(*run.Sent) bool {
+func (r *Run) passed(consumer string) func(*scripted.Sent) bool {
 	next, stored := map[string]int64{}, r.stored()
 	reach := func(topic string, partition int32, offset int64) {
 		name := plan.PartitionName(topic, partition)
@@ -51,7 +51,7 @@ func (r *Run) passed(consumer string) func(*run.Sent) bool {
 			reach(p.Topic, p.Partition, p.Offset)
 		}
 	}
-	return func(s *run.Sent) bool {
+	return func(s *scripted.Sent) bool {
 		offsets := stored[s.Record]
 		return s.OK() && len(offsets) > 0 && offsets[0] < next[plan.PartitionName(s.Topic, s.Partition)]
 	}
@@ -66,7 +66,7 @@ func (d deliveries) String() string {
 func (d deliveries) allOnce() bool { return d.sent > 0 && d.once == d.sent }
 
 // count adds a record that was processed n times.
-func (d *deliveries) count(s *run.Sent, n int) {
+func (d *deliveries) count(s *scripted.Sent, n int) {
 	d.sent++
 	switch {
 	case n == 1:
@@ -90,17 +90,17 @@ func (r *Run) stored() map[history.RecordID][]int64 {
 }
 
 // lost returns the records that a producer sent without an error, and that the final read lacks. So it does not depend on any consumer.
-func (r *Run) lost(producer string) []*run.Sent {
+func (r *Run) lost(producer string) []*scripted.Sent {
 	stored := r.stored()
-	return slices.DeleteFunc(r.sent(producer), func(s *run.Sent) bool { return !s.OK() || stored[s.Record] != nil })
+	return slices.DeleteFunc(r.sent(producer), func(s *scripted.Sent) bool { return !s.OK() || stored[s.Record] != nil })
 }
 
 // acknowledged returns the records of a producer for which it got a response without an error.
-func (r *Run) acknowledged(producer string) []*run.Sent {
+func (r *Run) acknowledged(producer string) []*scripted.Sent {
 	if r.acks(producer) == "0" {
 		return nil
 	}
-	return slices.DeleteFunc(r.sent(producer), func(s *run.Sent) bool { return !s.OK() })
+	return slices.DeleteFunc(r.sent(producer), func(s *scripted.Sent) bool { return !s.OK() })
 }
 
 // acked returns the number of acknowledged records of a producer.
@@ -112,11 +112,11 @@ func (r *Run) lossOf(producer string) string {
 }
 
 // worked returns the records that the group of a consumer has processed, in the order in which its members received them.
-func (r *Run) worked(consumer string) (list []run.Record) {
+func (r *Run) worked(consumer string) (list []scripted.Record) {
 	for _, m := range r.end().group(consumer) {
 		list = append(list, m.worked...)
 	}
-	slices.SortStableFunc(list, func(a, b run.Record) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(list, func(a, b scripted.Record) int { return cmp.Compare(a.At, b.At) })
 	return list
 }
 
@@ -128,7 +128,7 @@ func (r *Run) repeatedFrom(consumer string) int {
 			others[string(x.Value)] = others[string(x.Value)] || m.name != consumer
 		}
 	}
-	return xslices.Count(r.end().member(consumer).worked, func(x run.Record) bool { return others[string(x.Value)] })
+	return xslices.Count(r.end().member(consumer).worked, func(x scripted.Record) bool { return others[string(x.Value)] })
 }
 
 // lag returns the number of records that were sent without an error, and that no consumer had processed in a phase.
@@ -139,7 +139,7 @@ func (r *Run) lag(p phase) int {
 			done[string(x.Value)] = true
 		}
 	}
-	return xslices.Count(r.sent(), func(s *run.Sent) bool { return s.OK() && s.At <= p.at && !done[string(s.Value)] })
+	return xslices.Count(r.sent(), func(s *scripted.Sent) bool { return s.OK() && s.At <= p.at && !done[string(s.Value)] })
 }
 
 // inOrder reports whether the group of a consumer has processed the records of each key in the order in which they were sent.
@@ -160,7 +160,7 @@ func (r *Run) inOrder(consumer string) bool {
 }
 
 // sent returns the records of some producers, or of all if none is named.
-func (r *Run) sent(producers ...string) (list []*run.Sent) {
+func (r *Run) sent(producers ...string) (list []*scripted.Sent) {
 	for _, p := range r.producers {
 		if len(producers) == 0 || slices.Contains(producers, p.name) {
 			for i := range p.sent {

@@ -9,6 +9,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 	"trial/sim/cluster/world"
 )
 
@@ -90,7 +91,7 @@ func (p phase) inSync(topic, broker string) int {
 // ackedIn returns the records of a producer that were acknowledged after a caption and before the next one.
 func (r *Run) ackedIn(producer string, caption int) int {
 	const onTheirWay = 100 * clock.Millisecond // responses from before the caption
-	return xslices.Count(r.acknowledged(producer), func(s *run.Sent) bool {
+	return xslices.Count(r.acknowledged(producer), func(s *scripted.Sent) bool {
 		return s.At > r.before(caption).at.Add(onTheirWay) && s.At <= r.before(caption+1).at.Add(onTheirWay)
 	})
 }

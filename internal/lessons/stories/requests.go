@@ -12,7 +12,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/report/recording"
 	"trial/internal/xslices"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 const (
@@ -113,8 +113,8 @@ func (r *Run) sendTimes() map[history.RecordID]clock.Instant {
 }
 
 // latency returns the median time between send and acknowledgement of records, or 0 without any.
-func latency(sent []*run.Sent, at map[history.RecordID]clock.Instant) clock.Duration {
-	times := xslices.Map(sent, func(s *run.Sent) clock.Duration { return s.At.Sub(at[s.Record]) })
+func latency(sent []*scripted.Sent, at map[history.RecordID]clock.Instant) clock.Duration {
+	times := xslices.Map(sent, func(s *scripted.Sent) clock.Duration { return s.At.Sub(at[s.Record]) })
 	if len(times) == 0 {
 		return 0
 	}

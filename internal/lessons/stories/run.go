@@ -12,6 +12,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // Run is a finished run of a story.
@@ -44,20 +45,20 @@ type phase struct {
 type member struct {
 	name, group string
 	owns        []string
-	worked      []run.Record // the records that it has processed so far
-	working     int          // records that it has received and not processed
-	positions   []run.PartitionOffset
-	skipped     []string // see run.GroupConsumer.Skipped
+	worked      []scripted.Record // the records that it has processed so far
+	working     int               // records that it has received and not processed
+	positions   []scripted.PartitionOffset
+	skipped     []string // see scripted.GroupConsumer.Skipped
 	err         error
 	up          bool
-	received    []run.ShareRecord // of a share consumer
-	shares      bool              // it is a member of a share group
+	received    []scripted.ShareRecord // of a share consumer
+	shares      bool                   // it is a member of a share group
 }
 
 // producer is a producer with its records.
 type producer struct {
 	name string
-	sent []run.Sent
+	sent []scripted.Sent
 }
 
 // Run runs a plan of the story and answers its question.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"trial/internal/xslices"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 var acks = Story{
@@ -45,11 +45,11 @@ do 22s consumer reader group.id=readers topics=events auto.offset.reset=earliest
 		elections, times := r.elections(), r.sendTimes()
 		elected := len(elections) > 0 && elections[0].at < r.before(3).at
 		a.show("elected", elected)
-		a.show("behind", slices.ContainsFunc(r.sent(), func(s *run.Sent) bool {
+		a.show("behind", slices.ContainsFunc(r.sent(), func(s *scripted.Sent) bool {
 			return times[s.Record] > r.before(1).at && times[s.Record] < r.before(2).at
 		}))
 		for _, acks := range []string{"0", "1", "all"} {
-			var lost []*run.Sent
+			var lost []*scripted.Sent
 			var counts []string
 			for _, name := range with[acks] {
 				lost, counts = append(lost, r.lost(name)...), append(counts, r.lossOf(name))
@@ -60,11 +60,11 @@ do 22s consumer reader group.id=readers topics=events auto.offset.reset=earliest
 			case acks == "0":
 				a.claim(len(lost) > 0, "acks=0: the producer waits for no response. It lost "+count(len(lost), "record")+" and got no error.", observed)
 			case acks == "1":
-				a.claim(len(lost) > 0 && elected && !slices.ContainsFunc(lost, func(s *run.Sent) bool { return s.Offset < elections[0].Start }),
+				a.claim(len(lost) > 0 && elected && !slices.ContainsFunc(lost, func(s *scripted.Sent) bool { return s.Offset < elections[0].Start }),
 					"acks=1: the leader acknowledges a record before the other replicas have it. "+count(len(lost), "acknowledged record")+" existed only there. The next leader does not have them, so they are lost.", observed)
 			default:
-				again := elected && slices.ContainsFunc(sent, func(s *run.Sent) bool { return s.Attempts > 1 && s.At > elections[0].at })
-				a.claim(len(lost) == 0 && xslices.Count(sent, (*run.Sent).OK) == len(sent),
+				again := elected && slices.ContainsFunc(sent, func(s *scripted.Sent) bool { return s.Attempts > 1 && s.At > elections[0].at })
+				a.claim(len(lost) == 0 && xslices.Count(sent, (*scripted.Sent).OK) == len(sent),
 					"acks=all: a record is acknowledged when all in-sync replicas have it."+when(again, " The producer sent the other ones again, to the new leader.")+" Nothing was lost.", observed)
 			}
 		}

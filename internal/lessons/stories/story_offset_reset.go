@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 var offsetReset = Story{
@@ -36,7 +36,7 @@ do 8s consumer search group.id=search topics=orders
 				continue
 			}
 			missed := r.sent()[:d.passed] // it began after them
-			joining := slices.ContainsFunc(missed, func(s *run.Sent) bool { return times[s.Record] > r.before(1).at })
+			joining := slices.ContainsFunc(missed, func(s *scripted.Sent) bool { return times[s.Record] > r.before(1).at })
 			a.claim(d.passed > 0 && len(r.end().member(name).skipped) > 0,
 				fmt.Sprintf("A group without committed offsets begins where auto.offset.reset says. %s missed %s%s.", name, count(d.passed, "record"), when(joining, ", also those that were sent while it joined")),
 				name+": "+d.String())

@@ -6,7 +6,7 @@ import (
 
 	"trial/client"
 	"trial/internal/xslices"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 var partitioners = Story{
@@ -37,13 +37,13 @@ do 2s producer own topic=orders rate=50 records=200 keys=anna,ben,vip,eva,mia pa
 		went := count(len(plain), "record") + " went to " + count(xslices.Count(at["plain"], func(n int) bool { return n > 0 }), "partition") + "."
 		a.claim(r.setting("plain", "keys", "") == "" && r.setting("plain", "partitioner.class", "") == "" && (1+changes(plain))*4 <= len(plain),
 			"Without a key a producer chooses a partition at random and stays with it for batch.size bytes ("+r.setting("plain", "batch.size", "16384")+"). These "+went, "plain: "+went)
-		hashed := !slices.ContainsFunc(r.sent("keyed", "hot"), func(s *run.Sent) bool { return s.Key == nil || s.Partition != client.KeyPartition(s.Key, 4) })
+		hashed := !slices.ContainsFunc(r.sent("keyed", "hot"), func(s *scripted.Sent) bool { return s.Key == nil || s.Partition != client.KeyPartition(s.Key, 4) })
 		a.claim(hashed, "With a key its hash (murmur2) chooses the partition. All records of a key are in one partition.", "")
 		busiest := slices.Max(at["hot"])
 		a.claim(hashed && mostOfOneKey(hot)*2 > len(hot), fmt.Sprintf("A hot key makes a hot partition: %d of %d records. More partitions do not help, more keys do.", busiest, len(hot)),
 			fmt.Sprintf("hot: the busiest partition got %d of %s.", busiest, count(len(hot), "record")))
 		key := r.setting("own", "reserved.key", "")
-		a.claim(at["own"][3] > 0 && !slices.ContainsFunc(own, func(s *run.Sent) bool { return (string(s.Key) == key) != (s.Partition == 3) }),
+		a.claim(at["own"][3] > 0 && !slices.ContainsFunc(own, func(s *scripted.Sent) bool { return (string(s.Key) == key) != (s.Partition == 3) }),
 			"partitioner.class can name a class of your own. This one keeps partition 3 for the key "+key+".", "own: partition 3 got "+count(at["own"][3], "record")+".")
 	},
 }
@@ -60,7 +60,7 @@ func (r *Run) byPartition(producer string) []int {
 }
 
 // changes returns how often a record went to another partition than the one before.
-func changes(sent []*run.Sent) (n int) {
+func changes(sent []*scripted.Sent) (n int) {
 	for i := 1; i < len(sent); i++ {
 		if sent[i].Partition != sent[i-1].Partition {
 			n++
@@ -70,7 +70,7 @@ func changes(sent []*run.Sent) (n int) {
 }
 
 // mostOfOneKey returns the number of records with the most frequent key.
-func mostOfOneKey(sent []*run.Sent) (most int) {
+func mostOfOneKey(sent []*scripted.Sent) (most int) {
 	n := map[string]int{}
 	for _, s := range sent {
 		n[string(s.Key)]++

@@ -8,7 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/view"
 	"trial/internal/xslices"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 var poison = Story{
@@ -59,7 +59,7 @@ do 18s send shop orders key=anna value=poison
 
 // try is a delivery to a share consumer.
 type try struct {
-	run.ShareRecord
+	scripted.ShareRecord
 	consumer, result string
 }
 

@@ -14,7 +14,7 @@ import (
 	"trial/internal/xkerr"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // Events that only some stories expect; see Story.expects. Kafka's error codes are such events, too, by their names.
@@ -98,7 +98,7 @@ func (r *Run) producerSurprises(name string) (texts []string) {
 	if len(sent) == 0 {
 		return []string{name + " sent no record."}
 	}
-	failed := slices.DeleteFunc(slices.Clone(sent), func(s *run.Sent) bool {
+	failed := slices.DeleteFunc(slices.Clone(sent), func(s *scripted.Sent) bool {
 		return s.Err == nil || r.expects(sendTimeouts) && errors.Is(s.Err, client.ErrDeliveryTimeout)
 	})
 	if len(failed) > 0 {
@@ -106,15 +106,15 @@ func (r *Run) producerSurprises(name string) (texts []string) {
 	}
 	const long = 2 * clock.Second
 	recent := func(at clock.Instant) bool { return r.end().at.Sub(at) <= long }
-	active := slices.ContainsFunc(sent, func(s *run.Sent) bool { return s.Done() && recent(s.At) })
-	waits := func(s *run.Sent) bool { // a record has no time of its own before the client has accepted it
+	active := slices.ContainsFunc(sent, func(s *scripted.Sent) bool { return s.Done() && recent(s.At) })
+	waits := func(s *scripted.Sent) bool { // a record has no time of its own before the client has accepted it
 		at, accepted := times[s.Record]
 		return !s.Done() && (accepted && !recent(at) || !accepted && !active)
 	}
 	if n := xslices.Count(sent, waits); n > 0 {
 		texts = append(texts, fmt.Sprintf("%s of %s still had no result when the story ended.", count(n, "record"), name))
 	}
-	if n := xslices.Count(sent, func(s *run.Sent) bool { return len(stored[s.Record]) > 1 }); n > 0 {
+	if n := xslices.Count(sent, func(s *scripted.Sent) bool { return len(stored[s.Record]) > 1 }); n > 0 {
 		texts = append(texts, fmt.Sprintf("The log has %s of %s more than once.", count(n, "record"), name))
 	}
 	return texts

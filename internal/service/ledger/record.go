@@ -15,7 +15,7 @@ import (
 	"trial/internal/wire"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // Record is one record that was delivered to a consumer or acknowledged to a producer, or a request that a service has accepted.
@@ -169,7 +169,7 @@ func OfBatch(b *wiretap.Batch) Records {
 		}
 		s := &sends[i]
 		s.ID, s.Timestamp, s.Sum = r.ID, r.Timestamp, r.Label
-		out = append(out, Record{Topic: b.Topic, Partition: b.Number, Offset: offset, At: b.Acked, sent: s}.With(r.Key, r.Value).WithHeaders(run.SentHeaders(r.Headers)))
+		out = append(out, Record{Topic: b.Topic, Partition: b.Number, Offset: offset, At: b.Acked, sent: s}.With(r.Key, r.Value).WithHeaders(scripted.SentHeaders(r.Headers)))
 	}
 	return out
 }
@@ -199,7 +199,7 @@ func headerList(headers map[string]string) []client.Header {
 }
 
 // OfProducer returns a record that a simulated producer got at a time. txn is nil without a transaction.
-func OfProducer(producer string, acks int16, at time.Duration, s *run.Sent, txn *wiretap.Txn) Record {
+func OfProducer(producer string, acks int16, at time.Duration, s *scripted.Sent, txn *wiretap.Txn) Record {
 	sent := &Send{
 		At: at, Producer: producer, Attempts: s.Attempts, ID: s.Record, Sum: history.ContentLabel(s.Key, s.Value),
 		Acks: acks, Outcome: cmp.Or(s.Outcome, history.Info), Answered: time.Duration(s.At), Txn: txn,

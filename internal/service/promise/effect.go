@@ -8,6 +8,7 @@ import (
 	"trial/internal/service/ledger"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // IsBeside reports whether two effects went to the same topic and end. Calls, lines and rows all do.
@@ -52,7 +53,7 @@ func (b *Check) Timed() []Effect {
 // Reader reads topics as a consumer with isolation.level=read_committed does, and passes on each record once.
 type Reader struct {
 	stage    *run.Stage
-	consumer *run.Consumer
+	consumer *scripted.Consumer
 	topics   []string
 	next     map[lane]int64 // the offset after the last record, for each assigned partition
 }
@@ -88,7 +89,7 @@ func (r *Reader) Refresh() {
 			k := lane{topic: topic, partition: int(p)}
 			if _, reads := r.next[k]; !reads {
 				r.next[k] = 0
-				r.consumer.Assign(topic, p, run.FromStart)
+				r.consumer.Assign(topic, p, scripted.FromStart)
 			}
 		}
 	}

@@ -5,11 +5,11 @@ import (
 
 	"trial/internal/service"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // AddTopics causes that event for one topic of the load. The new topics have its partitions and configs. created gets each name.
-func (j *Injector) AddTopics(in *Injection, admin *run.Admin, like string, created func(name string)) {
+func (j *Injector) AddTopics(in *Injection, admin *scripted.Admin, like string, created func(name string)) {
 	p := j.Stage.Plan()
 	t := plan.Topic{Partitions: max(j.Stage.Partitions(like), 1), Replicas: int32(min(3, len(p.BrokerNames())))}
 	for _, own := range p.Topics {

@@ -76,7 +76,7 @@ func (s *Stage) Do(a plan.Action, later ...plan.Action) error {
 
 // act executes an action.
 func (s *Stage) act(a *plan.Action) {
-	s.run.outsideBudget = s.run.outsideBudget || a.Weakens()
+	s.run.OutsideBudget = s.run.OutsideBudget || a.Weakens()
 	err := s.execute(a)
 	if err != nil {
 		s.run.Note("do %s: %v", a.Text(), err)
@@ -123,16 +123,8 @@ func (s *Stage) execute(a *plan.Action) error {
 	case "close":
 		s.setClosed(who, true)
 		return s.Stop(who)
-	case "producer":
-		return s.startLoadedProducer(a)
-	case "consumer":
-		return s.startWorker(a)
-	case plan.ShareVerb:
-		return s.startShareWorker(a)
-	case "set", "send", "begin", "commit", "abort":
-		return s.useClient(a)
 	}
-	return s.administer(a)
+	return s.Execute(a)
 }
 
 // startAgain starts the nodes of a target that do not run.

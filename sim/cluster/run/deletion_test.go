@@ -5,6 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
+	"trial/sim/cluster/scripted"
 )
 
 // Deleted records are visible again if all brokers are killed at once, unless the log start offset was
@@ -45,14 +46,14 @@ func deleteAndKillAll(t *testing.T, s *Stage, want int64, shows string) {
 		ok(t, s.Start(n))
 	}
 	ok(t, s.AwaitReady(clock.Minute))
-	first := admin.Offset("orders", 0, FromStart)
+	first := admin.Offset("orders", 0, scripted.FromStart)
 	ok(t, s.Await("the first offset", 30*clock.Second, first.Done))
 	if first.Offset != want {
 		t.Errorf("the log begins at %d, want %d", first.Offset, want)
 	}
 	audit, err := s.Consumer("audit")
 	ok(t, err)
-	audit.Assign("orders", 0, FromStart)
+	audit.Assign("orders", 0, scripted.FromStart)
 	ok(t, s.Await("the rest read", 30*clock.Second, func() bool { return int64(len(audit.Records())) == 20-want }))
 	r := s.Finish()
 	if r.Failed() || r.Lost != 0 || !r.Shows(shows) {

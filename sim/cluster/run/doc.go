@@ -8,5 +8,6 @@
 //   - a run depends on its plan alone: equal plans give equal trace hashes
 //   - callbacks and options for observers do not change the run
 //
-// Not here: the cluster and its faults (sim/cluster/world), and the rules (checks).
+// Not here: the cluster and its faults (sim/cluster/world), the clients of a Stage (sim/cluster/scripted), and the
+// rules (checks).
 package run

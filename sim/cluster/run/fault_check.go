@@ -13,6 +13,7 @@ import (
 	"trial/faults/catalog"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scripted"
 	"trial/sim/cluster/where"
 	"trial/sim/cluster/world"
 )
@@ -230,9 +231,9 @@ func (s *Stage) classesOf(c *world.ManualClient) []string {
 		return nil
 	}
 	words := roleClasses[c.Role]
-	members := xslices.Filter(s.groups, func(g *GroupConsumer) bool { return g.node.ID == c.ID })
+	members := xslices.Filter(s.Members(), func(g *scripted.GroupConsumer) bool { return g.Name() == c.Name })
 	for _, p := range []client.Protocol{client.ClassicProtocol, client.ConsumerProtocol} {
-		if c.Service && len(members) == 0 || slices.ContainsFunc(members, func(g *GroupConsumer) bool { return g.cfg.Protocol == p }) {
+		if c.Service && len(members) == 0 || slices.ContainsFunc(members, func(g *scripted.GroupConsumer) bool { return g.Protocol() == p }) {
 			words += " " + protocolClasses[p]
 		}
 	}

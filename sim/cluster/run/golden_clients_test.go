@@ -10,17 +10,18 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scripted"
 )
 
 // scriptProducer is a producer, with the number of results that the script has already printed.
 type scriptProducer struct {
-	p    *Producer
+	p    *scripted.Producer
 	told []bool
 }
 
 // scriptConsumer is the same for a consumer.
 type scriptConsumer struct {
-	c    *Consumer
+	c    *scripted.Consumer
 	told int
 }
 
@@ -154,11 +155,11 @@ func (p *play) consume(args []string) error {
 		return err
 	}
 	topic, partition := plan.SplitPartition(args[1])
-	c.Assign(topic, partition, FromStart)
+	c.Assign(topic, partition, scripted.FromStart)
 	return nil
 }
 
-func (p *play) consumer(name string) (*Consumer, error) {
+func (p *play) consumer(name string) (*scripted.Consumer, error) {
 	for _, c := range p.consumers {
 		if c.c.Name() == name {
 			return c.c, nil

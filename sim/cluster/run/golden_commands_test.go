@@ -12,9 +12,9 @@ import (
 
 	"trial/client"
 	"trial/clock"
-	"trial/engine"
 	"trial/faults"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scripted"
 )
 
 // node injects the fault that the first word names into brokers or clients.
@@ -102,7 +102,7 @@ func (p *play) between(args []string) ([]oneWay, error) {
 		right = slices.DeleteFunc(p.s.brokers(), func(n string) bool { return slices.Contains(left, n) })
 	}
 	for _, n := range slices.Concat(left, right) {
-		if !p.s.nameTaken(n) {
+		if !p.s.run.HasNode(n) {
 			return nil, fmt.Errorf("there is no %s (yet; a producer comes to life by: producer %s acks=all)", n, n)
 		}
 	}
@@ -157,7 +157,7 @@ func (p *play) topic(args []string) error {
 		judged.Replicas = int32(len(ids))
 	}
 	req.Topics = append(req.Topics, t)
-	p.s.createdTopics = append(p.s.createdTopics, p.s.run.Plan.CheckerTopic(&judged))
+	p.s.ExpectTopic(p.s.run.Plan.CheckerTopic(&judged))
 	return p.persist(req, func(r kmsg.Response) int16 { return r.(*kmsg.CreateTopicsResponse).Topics[0].ErrorCode })
 }
 
@@ -212,7 +212,7 @@ func (p *play) config(args []string) error {
 	return nil
 }
 
-func (p *play) asked(a *Asked) error {
+func (p *play) asked(a *scripted.Asked) error {
 	if err := p.s.Await(a.What, patience, a.Done); err != nil {
 		return err
 	}
@@ -385,9 +385,8 @@ func (p *play) ask(node int32, req kmsg.Request) (kmsg.Response, error) {
 	failure := errors.New("the admin is down")
 	for end := p.s.Now().Add(patience); p.s.Now() < end; {
 		done := false
-		l, _ := p.admin.node.Program.(*adminProgram)
-		p.admin.node.Cluster.Call(p.admin.node.ID, func(engine.Host) {
-			c := l.c.Cluster()
+		scripted.WithClient(p.admin, func(a *client.Admin) {
+			c := a.Cluster()
 			reply := func(r *client.Reply) { got, failure, done = r.Resp, r.Err, true }
 			if node < 0 {
 				c.DoAny(req, reply)
@@ -401,7 +400,7 @@ func (p *play) ask(node int32, req kmsg.Request) (kmsg.Response, error) {
 		if failure == nil {
 			return got, nil
 		}
-		p.admin.node.Cluster.Call(p.admin.node.ID, func(engine.Host) { l.c.Cluster().RequestUpdate() })
+		scripted.WithClient(p.admin, func(a *client.Admin) { a.Cluster().RequestUpdate() })
 		if err := p.s.RunFor(100 * clock.Millisecond); err != nil {
 			return nil, err
 		}

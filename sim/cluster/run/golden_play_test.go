@@ -11,6 +11,7 @@ import (
 	"trial/engine"
 	"trial/internal/testkit/golden"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scripted"
 )
 
 // play executes a script test. It has a Stage, the clients of the script, and the output lines.
@@ -19,7 +20,7 @@ type play struct {
 	s          *Stage
 	lines      lines
 	cast       brokerNames
-	admin      *Admin
+	admin      *scripted.Admin
 
 	producers []*scriptProducer
 	consumers []*scriptConsumer

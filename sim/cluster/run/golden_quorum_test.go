@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/client"
-	"trial/engine"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scripted"
 )
 
 // add adds a broker to the voters of the metadata quorum, and expel removes it: add voter n3,
@@ -50,9 +50,8 @@ func (p *play) reseat(what string, args []string) error {
 	if _, err := p.ask(over, kmsg.NewPtrApiVersionsRequest()); err != nil { // opens the connection to this broker
 		return err
 	}
-	l, _ := p.admin.node.Program.(*adminProgram)
-	p.admin.node.Cluster.Call(p.admin.node.ID, func(engine.Host) {
-		l.c.Cluster().Do(over, req, func(r *client.Reply) {
+	scripted.WithClient(p.admin, func(a *client.Admin) {
+		a.Cluster().Do(over, req, func(r *client.Reply) {
 			text := fmt.Sprint(r.Err)
 			switch resp := r.Resp.(type) {
 			case *kmsg.AddRaftVoterResponse:

@@ -58,7 +58,7 @@ func (l *Live) AddGuest(g world.Guest) (int, error) {
 	switch {
 	case n == plan.MaxGuests:
 		return 0, fmt.Errorf("client node %q: at most %d client nodes are possible", g.Name, plan.MaxGuests)
-	case !plan.ValidNodeName(g.Name) || l.s.nameTaken(g.Name):
+	case !plan.ValidNodeName(g.Name) || l.s.run.HasNode(g.Name):
 		return 0, badGuestName(g.Name)
 	}
 	l.s.run.World.Start(l.s.run.AddGuest(g))

@@ -68,7 +68,8 @@ func (r *run) misses() []miss {
 	}
 	s := r.stage
 	if s == nil {
-		s = &Stage{run: r, inj: r.inj}
+		s = &Stage{inj: r.inj}
+		s.attach(r)
 	}
 	list := slices.Clone(r.missed)
 	for i, m := range list {

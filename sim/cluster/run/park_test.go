@@ -9,10 +9,11 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/sim"
+	"trial/sim/cluster/scripted"
 )
 
 // rested returns a cluster with Kafka's default timeouts and a producer, after an idle time that is longer than all of them.
-func rested(t *testing.T, parks bool, settings ...string) (*Stage, *Producer) {
+func rested(t *testing.T, parks bool, settings ...string) (*Stage, *scripted.Producer) {
 	p := still(t, "t")
 	p.Settings, p.Inspect, p.Buggify = nil, true, false
 	for pair := range slices.Chunk(settings, 2) {
@@ -102,8 +103,8 @@ func TestParkedVotersHaveFetchedRecently(t *testing.T) {
 	ok(t, err)
 	ok(t, s.RunFor(clock.Second))
 	var resp *kmsg.DescribeQuorumResponse
-	admin.node.Call(func() {
-		admin.node.Program.(*adminProgram).c.DescribeQuorum(func(r client.AdminReply, _ client.QuorumInfo) { resp, _ = r.Resp.(*kmsg.DescribeQuorumResponse) })
+	scripted.WithClient(admin, func(a *client.Admin) {
+		a.DescribeQuorum(func(r client.AdminReply, _ client.QuorumInfo) { resp, _ = r.Resp.(*kmsg.DescribeQuorumResponse) })
 	})
 	ok(t, s.Await("the response", clock.Second, func() bool { return resp != nil }))
 	voters := resp.Topics[0].Partitions[0].CurrentVoters

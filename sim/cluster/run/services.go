@@ -28,7 +28,8 @@ func (r *run) startEngine() {
 		return
 	}
 	if r.stage == nil {
-		r.stage = &Stage{run: r}
+		r.stage = &Stage{}
+		r.stage.attach(r)
 		r.stage.inj, r.o.onFault = r.stage.injector(), r.stage.onInjected
 	}
 	err := m.Open(&Live{s: r.stage})

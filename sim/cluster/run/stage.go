@@ -13,6 +13,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scripted"
 	"trial/sim/cluster/world"
 )
 
@@ -21,28 +22,20 @@ import (
 // same as in Run, and so are the clients and faults of the plan. A Stage is for one goroutine. The
 // same calls give the same hash.
 type Stage struct {
-	run           *run
-	inj           *faults.Injector // for the faults of the caller
-	onFault       []func(Struck)
-	createdTopics []checks.Topic
-	groups        []*GroupConsumer
-	machinesEnded bool // see EndMachines
-	sharing       []*ShareConsumer
-	cuts          [][2]string
-	checked       clock.Instant
-	err           error
-	finished      bool
-	next          int // index of the next action of the plan
-	admin         *Admin
-	salts         *engine.Stream           // for passwords that an Admin sets
-	producers     []*Producer              // started by actions
-	transactional []*TransactionalProducer // the same
-	result        Result
-	unready       PartitionScan // see Ready
-	isrs          isrAnswers
+	*scripted.Clients
+	run      *run
+	inj      *faults.Injector // for the faults of the caller
+	onFault  []func(Struck)
+	cuts     [][2]string
+	checked  clock.Instant
+	err      error
+	finished bool
+	next     int // index of the next action of the plan
+	result   Result
+	unready  PartitionScan // see Ready
+	isrs     isrAnswers
 
 	calls    map[string][]Calls                // by guest
-	starter  *Process                          // see Process.Starts
 	onMoment func(string, faults.RequestFault) // see WatchMoments; may be nil
 }
 
@@ -51,16 +44,29 @@ var errFinished = errors.New("the run has finished")
 // Open starts a run that the caller controls, with the brokers, topics and clients of the plan. No
 // virtual time has passed when it returns. It panics if the plan is not valid.
 func Open(p plan.Plan, o RunOptions) *Stage {
-	s := &Stage{salts: engine.NewStream(p.Seed, "stage/salts")}
-	o.staged, o.createdTopic = true, s.createdTopic
-	o.onFault = s.onInjected
-	s.run = newRun(p, o)
+	s := &Stage{}
+	o.staged, o.onFault = true, s.onInjected
+	o.createdTopic = func(name string) (checks.Topic, bool) { return s.CreatedTopic(name) }
+	s.attach(newRun(p, o))
 	if o.record {
 		s.run.recorded = s.run.Triggers.Record()
 	}
 	s.run.stage, s.inj = s, s.injector()
 	s.run.start()
 	return s
+}
+
+// attach makes s the stage of a run.
+func (s *Stage) attach(r *run) {
+	s.run, s.Clients = r, scripted.New(r.Cluster, r.panel, s.endedWith, s.acted)
+}
+
+// endedWith returns why no client can start any more, or nil.
+func (s *Stage) endedWith() error {
+	if s.err == nil && s.finished {
+		return errFinished
+	}
+	return s.err
 }
 
 // OnFact calls f for every later fact of the brokers, after the checkers.
@@ -155,9 +161,7 @@ func (s *Stage) check() bool {
 }
 
 func (s *Stage) ended() bool {
-	if s.err == nil && s.finished {
-		s.err = errFinished
-	}
+	s.err = s.endedWith()
 	return s.err != nil
 }
 
@@ -291,7 +295,7 @@ func (s *Stage) addTriggered(f faults.Fault) error {
 	if err := s.checkNodes(f); err != nil {
 		return err
 	}
-	s.run.outsideBudget = true
+	s.run.OutsideBudget = true
 	s.inj.Add(f)
 	return nil
 }
@@ -435,7 +439,7 @@ func (s *Stage) checkBudget(a faults.Action, target string) {
 	}
 	for _, n := range nodes {
 		if ok, _ := s.run.Budget().Allow(a, n); !ok || a.Damages() { // the budget does not search for intact copies here
-			s.run.outsideBudget = true
+			s.run.OutsideBudget = true
 		}
 	}
 }
@@ -509,9 +513,4 @@ func (s *Stage) brokers() []string { return s.targets().Brokers() }
 // clients returns the nodes that are no brokers.
 func (s *Stage) clients() []string {
 	return append(s.targets().Clients(), plan.ServiceNames(s.run.Plan)...)
-}
-
-// nameTaken reports whether a node has this name.
-func (s *Stage) nameTaken(name string) bool {
-	return name == plan.SetupName || name == plan.DumpName || slices.Contains(s.brokers(), name) || slices.Contains(s.clients(), name)
 }

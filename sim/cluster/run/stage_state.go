@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/client"
 	"trial/client/workload"
 	"trial/engine"
 	"trial/engine/kafka"
@@ -14,6 +13,7 @@ import (
 	"trial/engine/kafka/view"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scripted"
 	"trial/sim/cluster/world"
 )
 
@@ -97,52 +97,26 @@ func (s *Stage) Hash() uint64 { return s.run.Hash() }
 // Executed returns the number of actions of the plan that were executed.
 func (s *Stage) Executed() int { return s.next }
 
-// MemberState is a member of a consumer group, as the member knows it.
-type MemberState struct {
-	Name, Group string
-	Protocol    client.Protocol
-	Topics      []string
-	Generation  int32             // 0: in no generation
-	Owns        []PartitionOffset // with the next offset to process; -1 unknown
-	Working     int               // records that it has received and not processed
-	Err         error             // why it has left its group permanently
-}
-
 // MemberStates returns the members of all groups, first those of the plan, then those that actions have started.
-func (s *Stage) MemberStates() (list []MemberState) {
+func (s *Stage) MemberStates() (list []scripted.MemberState) {
 	for i := range s.run.Plan.Clients {
 		c := &s.run.Clients[i]
 		if c.Role != workload.Worker {
 			continue
 		}
-		m := MemberState{Name: c.Name, Group: s.run.Plan.GroupName(c.Group), Protocol: c.Protocol}
+		m := scripted.MemberState{Name: c.Name, Group: s.run.Plan.GroupName(c.Group), Protocol: c.Protocol}
 		if id := world.FirstClientID + engine.NodeID(i); s.run.Running(id) {
 			if p, ok := s.run.Program(id).(workload.Member); ok {
 				is := p.Membership()
 				m.Topics, m.Generation = is.Topics, max(is.Generation, 0)
 				for _, r := range is.Reads {
-					m.Owns = append(m.Owns, PartitionOffset{r.Topic, r.Partition, r.Offset})
+					m.Owns = append(m.Owns, scripted.PartitionOffset{Topic: r.Topic, Partition: r.Partition, Offset: r.Offset})
 				}
 			}
 		}
 		list = append(list, m)
 	}
-	for _, g := range s.groups {
-		m := MemberState{Name: g.Name(), Group: g.Group(), Protocol: g.cfg.Protocol, Topics: g.cfg.Topics, Working: g.Working(), Err: g.err}
-		positions := g.Positions()
-		if l := g.program(); l != nil && l.m != nil {
-			m.Generation = max(l.generation(), 0)
-			for _, tp := range slices.SortedFunc(slices.Values(l.names()), client.ByTopic) {
-				o := PartitionOffset{tp.Topic, tp.Partition, -1}
-				if i := slices.IndexFunc(positions, func(p PartitionOffset) bool { return p.Topic == o.Topic && p.Partition == o.Partition }); i >= 0 {
-					o = positions[i]
-				}
-				m.Owns = append(m.Owns, o)
-			}
-		}
-		list = append(list, m)
-	}
-	return list
+	return append(list, xslices.Map(s.Members(), scripted.StateOf)...)
 }
 
 // GroupState is a consumer group as its coordinator has it.

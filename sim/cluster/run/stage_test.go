@@ -11,6 +11,7 @@ import (
 	"trial/engine"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
+	"trial/sim/cluster/scripted"
 )
 
 // still returns a plan without clients and faults, with one topic.
@@ -71,7 +72,7 @@ func scene(t *testing.T, p plan.Plan) (story string, r Result) {
 	ok(t, err)
 	audit, err := s.Consumer("audit")
 	ok(t, err)
-	audit.Assign("orders", 0, FromStart)
+	audit.Assign("orders", 0, scripted.FromStart)
 	for i := range 20 {
 		shop.Send("orders", 0, []byte("k"), fmt.Appendf(nil, "order %d", i))
 	}
@@ -197,17 +198,17 @@ func TestAKilledClientKnowsNothingOfWhatItHadUnderWay(t *testing.T) {
 	ok(t, err)
 	audit, err := s.Consumer("audit")
 	ok(t, err)
-	audit.Assign("orders", 1, FromStart)
+	audit.Assign("orders", 1, scripted.FromStart)
 	a := shop.Send("orders", 1, nil, []byte("a"))
 	ok(t, s.Await("a", 10*clock.Second, a.OK))
 	ok(t, s.Await("a read", 10*clock.Second, func() bool { return len(audit.Records()) == 1 }))
 	b := shop.Send("orders", 1, nil, []byte("b"))
 	ok(t, s.RunFor(100*clock.Millisecond))
 	ok(t, s.Kill("shop"))
-	if b.OK() || !errors.Is(b.Err, ErrCrashed) {
+	if b.OK() || !errors.Is(b.Err, scripted.ErrCrashed) {
 		t.Errorf("b: %+v", b)
 	}
-	if c := shop.Send("orders", 1, nil, []byte("c")); !errors.Is(c.Err, ErrDown) {
+	if c := shop.Send("orders", 1, nil, []byte("c")); !errors.Is(c.Err, scripted.ErrDown) {
 		t.Errorf("c: %+v", c)
 	}
 	ok(t, s.Start("shop"))
@@ -227,7 +228,7 @@ func TestAnAdminOnAStage(t *testing.T) {
 	ok(t, err)
 	shop, err := s.Producer("shop")
 	ok(t, err)
-	do := func(a *Asked) {
+	do := func(a *scripted.Asked) {
 		t.Helper()
 		ok(t, s.Await(a.What, 30*clock.Second, a.Done))
 		if !a.OK() {
@@ -237,13 +238,13 @@ func TestAnAdminOnAStage(t *testing.T) {
 	do(admin.CreateTopic(plan.Topic{Name: "bills", Partitions: 1, Replicas: 3, Configs: []plan.Setting{{Key: "min.insync.replicas", Value: "2"}}}))
 	do(admin.CreatePartitions("bills", 3))
 	do(admin.SetTopicConfig("bills", "segment.ms", "60000"))
-	do(admin.setBrokerConfig(0, "log.roll.ms", "60000"))
+	do(admin.SetBrokerConfig(0, "log.roll.ms", "60000"))
 	ok(t, s.AwaitReady(clock.Minute))
 	for i := range int32(3) {
 		shop.Send("bills", i, nil, []byte("bill"))
 	}
 	ok(t, s.Await("all acknowledged", 30*clock.Second, func() bool { return shop.Open() == 0 }))
-	end := admin.Offset("bills", 2, FromEnd)
+	end := admin.Offset("bills", 2, scripted.FromEnd)
 	do(end)
 	if end.Offset != 1 {
 		t.Errorf("the end is %d, want 1", end.Offset)

@@ -40,18 +40,10 @@ func (s *Stage) Replicas(topic string, partition int32) []string {
 }
 
 // Partitions returns the number of partitions of a topic, or 0 if it does not exist.
-func (s *Stage) Partitions(topic string) int32 {
-	t := s.run.NewestImage().Topic(topic)
-	if t == nil {
-		return 0
-	}
-	return int32(len(t.Partitions))
-}
+func (s *Stage) Partitions(topic string) int32 { return s.run.Partitions(topic) }
 
 // KnownPartitions is Stage.Partitions, but it also knows a topic while all brokers are down or replay their metadata.
-func KnownPartitions(s *Stage, topic string) int {
-	return max(s.run.Committed.Count(topic), int(s.Partitions(topic)))
-}
+func KnownPartitions(s *Stage, topic string) int { return s.run.KnownPartitions(topic) }
 
 // Ends returns the high watermark and the log end offset of a broker's replica.
 func (s *Stage) Ends(node, topic string, partition int32) (hw, leo int64, ok bool) {
@@ -88,7 +80,7 @@ func (s *Stage) Controller() (node string, ok bool) {
 
 // Up reports whether the process of a node is running, also if it is paused. It returns false for
 // an unknown name.
-func (s *Stage) Up(node string) bool { return s.nameTaken(node) && s.targets().Up(node) }
+func (s *Stage) Up(node string) bool { return s.run.HasNode(node) && s.targets().Up(node) }
 
 // ClientName returns the name of a client that reports of checkers name by its number, or "".
 func (s *Stage) ClientName(number int32) string {
@@ -129,3 +121,9 @@ func (s *Stage) Ready() bool {
 func (s *Stage) AwaitReady(limit clock.Duration) error {
 	return s.Await("every partition led and in sync", limit, s.Ready)
 }
+
+// Machines returns the nodes that the target "service K" can mean.
+func Machines(s *Stage) []string { return s.targets().Services() }
+
+// Clients returns those and all other client nodes.
+func Clients(s *Stage) []string { return s.targets().Clients() }

@@ -1,6 +1,8 @@
 package world
 
 import (
+	"slices"
+
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
@@ -80,6 +82,26 @@ func (w *Cluster) Leader(topic string, partition int32) (int32, view.Replica) {
 		}
 	}
 	return id, newest
+}
+
+// Partitions returns the number of partitions of a topic, or 0 if it does not exist.
+func (w *Cluster) Partitions(topic string) int32 {
+	if t := w.NewestImage().Topic(topic); t != nil {
+		return int32(len(t.Partitions))
+	}
+	return 0
+}
+
+// KnownPartitions also knows a topic while all brokers are down or replay their metadata.
+func (w *Cluster) KnownPartitions(topic string) int {
+	return max(w.Committed.Count(topic), int(w.Partitions(topic)))
+}
+
+// HasNode reports whether a node has this name.
+func (w *Cluster) HasNode(name string) bool {
+	t := w.Target()
+	return name == plan.SetupName || name == plan.DumpName || slices.Contains(t.Brokers(), name) || slices.Contains(t.Clients(), name) ||
+		slices.Contains(plan.ServiceNames(w.Plan), name)
 }
 
 // Replicas calls f for every replica of every running broker.

@@ -13,7 +13,7 @@ import (
 
 	"trial/client"
 	"trial/internal/xslices"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 	"trial/sim/simtest"
 )
 
@@ -342,9 +342,9 @@ var exceptions = []struct {
 }{
 	{"INVALID_PRODUCER_EPOCH", []error{kerr.InvalidProducerEpoch}},
 	{"KafkaException", []error{kerr.CorruptMessage, client.ErrMustAbort}},
-	{"CommitFailedException", []error{run.ErrNotInGroup, kerr.UnknownMemberID, kerr.IllegalGeneration, kerr.StaleMemberEpoch}},
+	{"CommitFailedException", []error{scripted.ErrNotInGroup, kerr.UnknownMemberID, kerr.IllegalGeneration, kerr.StaleMemberEpoch}},
 	{"IllegalStateException", []error{client.ErrNotAssigned}},
-	{"IllegalArgumentException", []error{run.ErrNegativeOffset}},
+	{"IllegalArgumentException", []error{scripted.ErrNegativeOffset}},
 	{"OffsetOutOfRangeException", []error{kerr.OffsetOutOfRange}},
 	{"NoOffsetForPartitionException", []error{client.ErrNoOffset}},
 	{"MESSAGE_TOO_LARGE", []error{client.ErrRecordTooLarge}},

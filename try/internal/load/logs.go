@@ -7,11 +7,11 @@ import (
 	"trial/internal/service/rounds"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // administer makes some changes to the topic of each load that allows them, and notes those that fail.
-func (t *Traffic) administer(in *rounds.Injection, allows func(*spec.Load) bool, change func(a *run.Admin, topic string) []*run.Asked) {
+func (t *Traffic) administer(in *rounds.Injection, allows func(*spec.Load) bool, change func(a *scripted.Admin, topic string) []*scripted.Asked) {
 	admin, err := t.w.AdminClient()
 	if err != nil {
 		t.w.Abort(err)
@@ -30,7 +30,7 @@ func (t *Traffic) administer(in *rounds.Injection, allows func(*spec.Load) bool,
 
 // deleteRecords deletes only records whose offsets the load knows, so that promises can leave them out.
 func (t *Traffic) deleteRecords(in *rounds.Injection) {
-	t.administer(in, t.w.Spec.CanExpire, func(a *run.Admin, topic string) (list []*run.Asked) {
+	t.administer(in, t.w.Spec.CanExpire, func(a *scripted.Admin, topic string) (list []*scripted.Asked) {
 		ends := map[int32]int64{}
 		for _, s := range t.Records {
 			if s.Topic == topic && s.OK() {
@@ -46,7 +46,7 @@ func (t *Traffic) deleteRecords(in *rounds.Injection) {
 
 // compact lets the brokers' own cleaner do in seconds what it does to a real topic in days.
 func (t *Traffic) compact(in *rounds.Injection) {
-	t.administer(in, t.w.Spec.CanCompact, func(a *run.Admin, topic string) (list []*run.Asked) {
+	t.administer(in, t.w.Spec.CanCompact, func(a *scripted.Admin, topic string) (list []*scripted.Asked) {
 		for _, c := range [][2]string{{"segment.ms", "1000"}, {"min.cleanable.dirty.ratio", "0"}} {
 			list = append(list, a.SetTopicConfig(topic, c[0], c[1]))
 			t.w.At(t.w.Now()+time.Duration(in.For), func() { a.SetTopicConfig(topic, c[0], t.w.Spec.TopicConfig(topic, c[0])) })

@@ -19,7 +19,7 @@ import (
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 	"trial/try/internal/checker"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
@@ -36,7 +36,7 @@ type Traffic struct {
 	variations
 	txns transactions
 
-	producer    *run.Producer
+	producer    *scripted.Producer
 	commanders  []*commander
 	setups      map[int]*setup  // by load
 	hasKey      []bool          // by load
@@ -79,7 +79,7 @@ func (t *Traffic) configure(c *client.ProducerConfig) {
 
 // SentRecord is a record of a load, or odd input.
 type SentRecord struct {
-	*run.Sent
+	*scripted.Sent
 	At     time.Duration
 	source string // the topic of its load, also if it went to a new one
 	unit   *unit

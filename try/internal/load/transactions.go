@@ -12,12 +12,12 @@ import (
 	"trial/internal/service/rounds"
 	"trial/internal/service/spec"
 	"trial/internal/wiretap"
-	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 )
 
 // transactions sends the records of the loads with a second producer. Only one of the two has records in flight, so they keep their order.
 type transactions struct {
-	producer *run.TransactionalProducer
+	producer *scripted.TransactionalProducer
 	ready    bool // an empty transaction has shown that the cluster supports them
 	ticking  bool
 	until    time.Duration
@@ -38,7 +38,7 @@ type transaction struct {
 	wiretap.Txn
 	records []SentRecord
 	commits bool
-	end     *run.Asked // nil while its records have no results
+	end     *scripted.Asked // nil while its records have no results
 }
 
 // seen returns the transaction as stories see it. x may be nil.
@@ -133,8 +133,8 @@ func (t *Traffic) transact(records []queued, commits bool) {
 	}
 }
 
-func (x *transactions) send(topic string, partition int32, key, value []byte, headers []client.Header, skew clock.Duration) *run.Sent {
-	sent, _ := run.SendInTransaction(x.producer, topic, partition, key, value, headers, skew) // transact has begun one
+func (x *transactions) send(topic string, partition int32, key, value []byte, headers []client.Header, skew clock.Duration) *scripted.Sent {
+	sent, _ := scripted.SendInTransaction(x.producer, topic, partition, key, value, headers, skew) // transact has begun one
 	return sent
 }
 

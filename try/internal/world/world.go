@@ -20,6 +20,7 @@ import (
 	"trial/sim"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/scripted"
 	"trial/try/internal/ruling"
 )
 
@@ -85,7 +86,7 @@ type World struct {
 	host          Host
 
 	client   *program.Node
-	admin    *run.Admin // see adminClient
+	admin    *scripted.Admin // see adminClient
 	registry *formats.Registry
 	phase    string
 	status   status
@@ -236,7 +237,7 @@ func (w *World) Machine(name string) *program.Machine {
 }
 
 // AdminClient starts the client for changes of the cluster when it is first needed.
-func (w *World) AdminClient() (_ *run.Admin, err error) {
+func (w *World) AdminClient() (_ *scripted.Admin, err error) {
 	if w.admin == nil {
 		w.admin, err = w.Stage.Admin(plan.AdminName)
 	}
