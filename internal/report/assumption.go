@@ -1,10 +1,3 @@
-// Package report defines the assumptions that a report lists. Its subpackages record, explain and draw runs.
-//
-// # Invariants
-//
-//   - an assumption names the parts of the answer that depend on it
-//
-// Not here: the assumptions themselves, which the package of each answer lists, and text output (cmd/simrun).
 package report
 
 import (

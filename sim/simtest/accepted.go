@@ -205,15 +205,3 @@ func (x *executor) writeOffers() {
 	}
 	write(baseline.FileOfAll(dir, service.Shard{}), "all failures and warnings of this test", baseline.Offer{All: x.offers})
 }
-
-// acceptedText returns the lines of a pass about the accepted entries, each after a line break.
-func (r *runner) acceptedText() (text string) {
-	for _, e := range r.file.Accepted() {
-		if slices.Contains(r.accepted, e.ID()) {
-			text += "\naccepted: " + e.Title() + ": " + e.Accepted
-		} else if e.Trial != "" {
-			text += "\naccepted: did not occur in these runs: " + e.Title()
-		}
-	}
-	return text
-}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"trial/internal/escape"
+	"trial/internal/report"
 	"trial/internal/service/coverage"
 	"trial/internal/testcache"
 	"trial/internal/verdict"
@@ -47,7 +48,7 @@ func (x *executor) decide() {
 	if len(x.facts.Undone) == 0 && (len(f.Undone) == 0 || !s.HasEnded()) {
 		x.complain(f.Shortfalls)
 	}
-	f.Failed, f.Shortfalls, f.Strict = f.Failed || t.Failed(), nil, x.cfg.Strict
+	f.Failed, f.Shortfalls, f.Strict, f.Warnings = f.Failed || t.Failed(), nil, x.cfg.Strict, f.Warnings+len(x.warnings)
 	f.Join(x.facts)
 	switch v := verdict.Decide(f); {
 	case x.found:
@@ -85,13 +86,13 @@ func (x *executor) remedy() string {
 }
 
 func (x *executor) strictText(f verdict.Facts) string {
-	reasons := xslices.Map(x.shortfalls(), func(text string) string { return "INCOMPLETE: " + text })
-	if groups := groupWarnings(x.warnings); len(groups) > 0 {
+	reasons := xslices.Map(coverage.Texts(x.facts.Shortfalls), func(text string) string { return "INCOMPLETE: " + text })
+	if groups := report.GroupsOf(x.warnings); len(groups) > 0 {
 		head := count(len(groups), "new warning")
 		if len(groups) > 1 {
 			head += " (go test -v shows all in full), of which the most serious is"
 		}
-		reasons = append(reasons, head+":\n"+groups[0][0].text())
+		reasons = append(reasons, head+":\n"+groups[0][0].Lines("").String())
 	}
 	if !gotest.KeepsArtifacts() && len(x.offers)+f.Warnings > 0 {
 		reasons = append(reasons, "hint: add -artifacts for a command that accepts this")

@@ -128,21 +128,6 @@ func (t *durabilityTotals) add(d durability) {
 	}
 }
 
-// durabilityText returns the lines of a pass about its margin, and about the losses that its configuration allows.
-func (r *runner) durabilityText() (text string) {
-	t := &r.durability
-	if r.cfg.Lossless && t.copies > 0 {
-		text = "\nmargin: nothing was lost; at the worst moment outside crash recovery, a record was on " + count(t.copies, "broker") + " that could become leader"
-		if t.aimed > 0 {
-			text += ", and power failures at such moments lost nothing either"
-		}
-	}
-	if len(t.risks) > 0 && r.cfg.cluster().Mode != plan.Lossless {
-		text += "\nnote: one broker failure can lose acknowledged records (Config.Lossless with broker faults tests that): " + listRisks(t.risks)
-	}
-	return text
-}
-
 func listRisks(risks []run.Risk) string {
 	return strings.Join(xslices.Map(risks, run.Risk.String), ". ")
 }

@@ -10,11 +10,12 @@ import (
 	"testing"
 	"time"
 
+	"trial/checks"
 	"trial/faults"
 	"trial/internal/atomicfile"
+	"trial/internal/report"
 	"trial/internal/report/overview"
 	"trial/internal/service"
-	"trial/internal/service/baseline"
 	"trial/internal/service/coverage"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
@@ -90,7 +91,7 @@ func (r *runner) showFailure(in input, o *outcome, state overview.State, timelin
 		}
 		s.Kind, s.Subject = string(promise.NotWorking), o.key()
 	}
-	s.Warning, s.Rows, s.Promise = state == overview.Warned, []string{cmp.Or(in.name, coverage.WithoutFaults)}, o.BrokenClaim
+	s.Warning, s.Rows, s.Promise = state == overview.Warned, []string{cmp.Or(in.name, coverage.WithoutFaults)}, cmp.Or(o.BrokenClaim, checkOf(o.key()))
 	s.AddText("Further failures", xslices.Map(o.fails[1:], failure.String)...)
 	s.AddText("Faults", o.faults(0, 0))
 	s.AddText("Stacks", o.stack...)
@@ -101,16 +102,30 @@ func (r *runner) showFailure(in input, o *outcome, state overview.State, timelin
 	r.shown.Stories = append(r.shown.Stories, s)
 }
 
-// showWarning is showFailure for a run that does not fail the test. It repeats that run for its timeline.
-func (r *runner) showWarning(t testing.TB, in input, o *outcome) {
-	if !gotest.KeepsArtifacts() {
-		return
+// checkOf names the check that has failed with a key, for the page's list of guarantees. It is "" for a crash or a misuse.
+func checkOf(key string) string {
+	switch {
+	case key == losslessKey:
+		return "Config.Lossless"
+	case checks.RuleTitle(key) != key:
+		return "rule " + checks.RuleTitle(key)
+	case key == position.FindString(key):
+		return "the check at " + key
 	}
-	files := r.files(t, in.plan.Seed, in.variables())
-	if r.repeats() && r.shown.HasRoom(true) {
-		_, _ = r.traced(in.attempt, files) // the page says so if a story has no timeline
+	return ""
+}
+
+// warnOfFailed adds the warning of a failed run that does not fail the test, and returns its text. It repeats that run for its timeline.
+func (r *runner) warnOfFailed(t testing.TB, in input, o *outcome, w report.Warning) string {
+	r.warnings = append(r.warnings, w)
+	if gotest.KeepsArtifacts() {
+		files := r.files(t, in.plan.Seed, in.variables())
+		if r.repeats() && r.shown.HasRoom(true) {
+			_, _ = r.traced(in.attempt, files) // the page says so if a story has no timeline
+		}
+		r.showFailure(in, o, overview.Warned, cmp.Or(o.files.Page, files.Page))
 	}
-	r.showFailure(in, o, overview.Warned, cmp.Or(o.files.Page, files.Page))
+	return w.Lines("").String()
 }
 
 // showFinding adds a failure or a warning that has no events.
@@ -126,10 +141,7 @@ func (x *executor) writePage(t testing.TB) {
 	if !gotest.KeepsArtifacts() {
 		return
 	}
-	page := x.overview(t.Failed())
-	for _, n := range slices.Concat(x.notes(), x.ignored.list()) {
-		page.Notes = append(page.Notes, overview.Labelled{Label: "Notes", Text: n.Text, Code: n.Code})
-	}
+	page := x.overview()
 	if x.search.Situations != nil {
 		x.addSituations(&page)
 	}
@@ -148,36 +160,15 @@ func (x *executor) writePage(t testing.TB) {
 	t.Log("report: " + file)
 }
 
-func (r *runner) overview(failed bool) overview.Trial {
-	page := overview.Trial{Head: overview.Head{Title: r.name, Facts: []string{"go test"}, Verdict: "pass", Words: "PASS"}, Evidence: r.shown}
-	for _, e := range cmp.Or(r.file, new(baseline.List)).Accepted() {
-		a := overview.Accepted{ID: e.ID(), Mistake: e.Sentence(), Place: e.Place(), Reason: e.Accepted}
-		if slices.Contains(r.accepted, a.ID) {
-			a.Runs = 1 // at least; the evidence has the runs with broken promises
-		}
-		page.Accepted = append(page.Accepted, a)
-	}
-	for _, x := range xslices.Filter(r.claims, func(x claim) bool { return x.Kind == ofPromise }) {
-		page.Account = append(page.Account, *r.account.Of(x.Name))
+func (x *executor) overview() overview.Trial {
+	page := overview.Trial{Title: x.name, Facts: []string{"go test"}, Result: x.result(true), Evidence: x.shown}
+	for _, c := range xslices.Filter(x.claims, func(c claim) bool { return c.Kind == ofPromise }) {
+		page.Account = append(page.Account, *x.account.Of(c.Name))
 	}
 	for _, s := range page.Stories {
 		if s.Promise != "" { // the account has only the runs that have passed
 			xslices.FindOrAdd(&page.Account, coverage.PromiseAccount{Promise: s.Promise}, func(a *coverage.PromiseAccount) bool { return a.Promise == s.Promise })
 		}
-	}
-	switch first := xslices.Find(page.Stories, func(s *overview.Story) bool { return !s.Warning }); {
-	case failed:
-		page.Verdict, page.Words = "fail", "FAIL"
-		page.Headline = cmp.Or(first, &overview.Story{Headline: "The test failed; see go test's output"}).Headline
-	case r.found:
-		field, value := r.cfg.expectation()
-		page.Headline = "The test found the failure that Config." + field + " expects: " + value
-	case len(r.facts.Shortfalls) > 0:
-		page.Words, page.Shortfalls = "PASS (INCOMPLETE)", r.shortfalls()
-	}
-	page.Note("Assumed", "a pass does not prove that there are no bugs")
-	if r.passes > 0 {
-		page.Note("Assumed", r.assumedSettings())
 	}
 	return page
 }

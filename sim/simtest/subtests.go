@@ -12,7 +12,6 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/baseline"
 	"trial/internal/service/exits"
-	"trial/internal/service/promise"
 	"trial/internal/service/search"
 	"trial/internal/xslices"
 )
@@ -82,7 +81,7 @@ func (x *executor) tellRun(judged *search.Outcome) {
 	t, run := x.t, ranOf(judged)
 	in, o := run.in, &run.outcome
 	t.Helper()
-	x.accepted = xslices.Union(x.accepted, judged.Met.IDs())
+	x.accepted = append(x.accepted, judged.Met.IDs()...)
 	x.tiny = xslices.Union(x.tiny, o.TinyDurations)
 	x.showAccepted(in, judged.Met)
 	switch x.told = run; {
@@ -119,13 +118,7 @@ func (x *executor) tellRun(judged *search.Outcome) {
 	case judged.WarnsOnly() && judged.Unavoidable:
 		x.tellFinding(t, judged)
 	case judged.WarnsOnly():
-		w := x.warningOfFailure(judged)
-		x.addWarning(w)
-		x.showWarning(t, in, o)
-		x.skip = "only a warning, because a correct service may fail here too: " + w.text()
-		if s := judged.Situation; s != nil {
-			x.skip += fmt.Sprintf("\nhint:   Config.Situations = %q makes this a failure", s.Family)
-		}
+		x.skip = "only a warning, because a correct service may fail here too: " + x.warnOfFailed(t, in, o, x.warningOfFailure(judged))
 	default:
 		x.failed(judged)
 	}
@@ -152,10 +145,8 @@ func (x *executor) tellPass(judged *search.Outcome) {
 	x.repairs.add(in.name, o.Repaired)
 	x.hasServices = x.hasServices || o.Services > 0
 	if judged.Misplaced && !x.misplaced {
-		w := warning{cause: search.WarningCause{Code: string(baseline.Misplaced)}, harm: promise.WrongEffect, run: in.name, replay: x.replayLine(in)}
-		w.headline, w.details = promise.Lines(strings.Join(o.survey.Misplaced, "\n"))
 		x.misplaced = true
-		x.tellWarning(t, w)
+		x.warnOfPassed(t, in, search.Misplaced(strings.Join(o.survey.Misplaced, "\n")))
 	}
 }
 
@@ -212,13 +203,13 @@ func (x *executor) reportFailure() {
 }
 
 func (x *executor) Repaired(judged *search.Outcome, warnings []exits.Warning, accepted []string) {
-	x.accepted = xslices.Union(x.accepted, accepted)
+	x.accepted = append(x.accepted, accepted...)
 	for _, w := range warnings {
 		in, isNew := ranOf(judged).in, x.repairs.told.Add(w)
 		if isNew {
 			x.later(func() {
 				x.t.Helper()
-				x.tellWarning(x.t, x.warningOfRepair(in, w))
+				x.warnOfPassed(x.t, in, w)
 			})
 		}
 	}

@@ -2,18 +2,16 @@ package simtest
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"sync"
 	"testing"
 
+	"trial/internal/report"
 	"trial/internal/report/overview"
-	"trial/internal/service"
 	"trial/internal/service/baseline"
 	"trial/internal/service/coverage"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/cluster/plan"
 )
 
 // totals is what the runs of one test have shown so far.
@@ -35,9 +33,9 @@ type totals struct {
 	skipped    int            // runs
 	facts      verdict.Facts  // beside those of the search
 	file       *baseline.List // see mistakes
-	accepted   []string       // the ids of the entries that were needed
+	accepted   []string       // the ids of baseline entries, once for each run that needed one
 	offers     baseline.List
-	warnings   []warning
+	warnings   []report.Warning
 	warned     []string    // the lines that were printed
 	calls      []*caseCall // of gen.Run
 	examined   []string    // the kinds of survivors, once for each examined run, and the subjects of their shortfalls
@@ -116,66 +114,10 @@ func (r *runner) leaveOut(t testing.TB, subject, text string) {
 	t.Helper()
 	s := verdict.Shortfall{Subject: subject, Text: text}
 	if e := r.mistakes(t).Excusing(s); e != nil {
-		r.accepted = xslices.AppendNew(r.accepted, e.ID())
+		r.accepted = append(r.accepted, e.ID())
 		return
 	}
 	r.facts.Shortfalls = xslices.AppendNew(r.facts.Shortfalls, s)
 	r.offer(baseline.OfShortfall(r.trialName(), s))
 	r.warnOfGap(t, s)
-}
-
-func (r *runner) shortfalls() []string {
-	return xslices.Map(r.facts.Shortfalls, func(s verdict.Shortfall) string { return s.Text })
-}
-
-// passText says what a pass has checked, and what it assumes. Notes that the user cannot act on are left to the HTML report.
-func (x *executor) passText() string {
-	text := count(x.passes-x.weak.unchecked, "run") + " passed"
-	if e := x.search.Situations; e != nil {
-		text += " (" + count(len(e.Coverage.With(service.Occurred)), "fault scenario") + ")"
-	}
-	text += fmt.Sprint(", with ", x.occurred)
-	if w := x.weak; w.uninjected > 0 {
-		text += fmt.Sprintf("; in %d of them a fault of the test was not injected, such as %q", w.uninjected, w.example)
-	}
-	if n := x.weak.unchecked + len(x.incomplete) + x.skipped; n > 0 {
-		text += "; not checked: " + count(n, "more run")
-	}
-	for _, p := range x.account.Promises {
-		if p.Records.Checked > 0 {
-			text += fmt.Sprintf("\nchecked: %s, on %s", p.Promise, count(p.Records.Checked, "record"))
-		}
-	}
-	if x.complete < x.passes {
-		text += "\nchecked: the clients' history in every run, and all rules about the brokers' internals in " + count(x.complete, "run")
-	}
-	text += x.durabilityText() + x.acceptedText()
-	for _, n := range xslices.Filter(x.notes(), func(n verdict.Note) bool { return !n.Verbose }) {
-		text += "\nnote: " + n.Text
-	}
-	return text + "\nassumed: " + x.assumedSettings()
-}
-
-// notes returns the remarks on the runs that passed.
-func (x *executor) notes() []verdict.Note {
-	list := append(x.repairs.notes(), verdict.Detailf("windows", "").Each(x.search.Windows().String())...)
-	list = append(list, xslices.Filter(x.search.Notes, func(n verdict.Note) bool { return n.Code == baseline.OldBaseline })...)
-	for _, skipped := range x.unshared {
-		list = append(list, verdict.Notef("share-start-offset", "%s in Config.Groups", skipped))
-	}
-	if n := x.durability.aimed; n > 0 {
-		list = append(list, verdict.Detailf("aimed-power-failures", "%s also passed with a power failure at the instant when a record had the fewest copies", count(n, "run")))
-	}
-	if e := x.search.Situations; e != nil && e.Lacks() != "" {
-		list = append(list, verdict.Notef("not-simulated", "not simulated: %s; use try.Test for these", e.Lacks()))
-	}
-	return list
-}
-
-// assumedSettings says how the cluster of the first pass differs from Kafka's defaults.
-func (r *runner) assumedSettings() string {
-	cfg := r.cfg
-	cfg.Plan = nil // the user knows those changes, and may count the calls
-	_, differences, _ := cfg.build(r.firstSeed, func(*plan.Plan) {})
-	return fmt.Sprintf("%s (seed %s)", differences.Assumption(), plan.SeedString(r.firstSeed))
 }

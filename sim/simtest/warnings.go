@@ -1,7 +1,6 @@
 package simtest
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"regexp"
@@ -10,7 +9,8 @@ import (
 	"testing"
 
 	"trial/internal/escape"
-	"trial/internal/phrase"
+	"trial/internal/report"
+	"trial/internal/report/overview"
 	"trial/internal/service"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
@@ -18,96 +18,58 @@ import (
 	"trial/internal/xslices"
 )
 
-// warning is a finding that fails only a strict test.
-type warning struct {
-	cause    search.WarningCause
-	harm     promise.Harm
-	run      string // the name of its subtest, or ""
-	headline string
-	details  []string
-	replay   string
-}
-
 // warningOfFailure returns the warning for a failed run of a scenario that a correct service need not survive.
-func (x *executor) warningOfFailure(judged *search.Outcome) warning {
+func (x *executor) warningOfFailure(judged *search.Outcome) report.Warning {
 	run, e := ranOf(judged), judged.Mistake
-	w := warning{run: run.in.name, replay: x.replayLine(run.in)}
-	_ = w.harm.UnmarshalText([]byte(e.Harm)) // it accepts any name
-	w.cause = search.WarningCause{Code: string(e.Kind), Service: e.Service, Subject: e.Subject, Proven: e.Cause, Known: e.Known}
+	cause := report.Cause{Code: string(e.Kind), Service: e.Service, Subject: e.Subject, Proven: string(e.Cause), Known: e.Known}
 	if run.Broken == "" { // a panic or a failed check, which its key locates
-		w.cause.Raised = run.key()
+		cause.Raised = run.key()
 	}
-	w.headline, w.details = promise.Lines(run.printed(0).text)
+	var harm promise.Harm
+	_ = harm.UnmarshalText([]byte(e.Harm)) // it accepts any name
+	w := x.warningOf(run.in, &run.outcome, cause, harm)
+	if s := judged.Situation; s != nil {
+		w.Hint = fmt.Sprintf("Config.Situations = %q makes this a failure", s.Family)
+	}
 	return w
 }
 
-func (x *executor) warningOfRepair(in input, repair exits.Warning) warning {
-	w := warning{run: in.name, headline: repair.Headline, details: repair.Stack, replay: x.replayLine(in)}
-	w.cause, w.harm = search.CauseOfRepair(repair)
+// warningOf returns the first failure of a run as a warning.
+func (r *runner) warningOf(in input, o *outcome, cause report.Cause, harm promise.Harm) report.Warning {
+	w := report.Warning{Cause: cause, Harm: int(harm), Scenario: in.name, Replay: r.replayLine(in)}
+	w.Headline, w.Details = promise.Lines(strings.TrimPrefix(service.Title(in.name)+": "+o.printed(0).text, ": "))
+	if isAboutKafka(w) {
+		w.Headline = "a finding about Kafka, not about your service: " + w.Headline
+	} else if w.Known != "" {
+		w.Headline = "a known problem outside your service: " + w.Headline
+	}
+	w.Pointers = xslices.Filter(w.Details, func(line string) bool {
+		return causeOrPlace.MatchString(line) || isAboutKafka(w) && strings.HasPrefix(line, "fix: ")
+	})
 	return w
 }
 
-func (w warning) line() string {
-	text := strings.TrimPrefix(service.Title(w.run)+": "+w.headline, ": ")
-	if w.isFinding() {
-		text = "a finding about Kafka, not about your service: " + text
-	} else if w.cause.Known != "" {
-		text = "a known problem outside your service: " + text
-	}
-	return text
-}
-
-// text returns the line of the warning, followed by its details and its replay command.
-func (w warning) text() string {
-	return strings.Join(append([]string{w.line()}, w.details...), "\n  ") + "\nreplay: " + w.replay
-}
-
-// addWarning notes a warning for the end of the test.
-func (r *runner) addWarning(w warning) {
-	r.warnings = append(r.warnings, w)
-	r.facts.Warnings++
-}
-
-// tellWarning is addWarning for a run that passed. With -v it prints the details next to that run.
-func (r *runner) tellWarning(t testing.TB, w warning) {
+// warnOfPassed adds a warning about a run that passed. With -v it prints the details next to that run.
+func (r *runner) warnOfPassed(t testing.TB, in input, x exits.Warning) {
 	t.Helper()
-	r.addWarning(w)
-	r.showFinding(w.text(), w.cause.Code, w.cause.Subject, true)
+	x.Scenario, x.Replay = in.name, r.replayLine(in)
+	w := search.WarningOf(x)
+	r.warnings, r.shown.Stories = append(r.warnings, w), append(r.shown.Stories, overview.StoryOfWarning(w))
 	if testing.Verbose() {
-		t.Log(escape.Text(w.text()))
+		t.Log(escape.Text(w.Lines("").String()))
 	}
-}
-
-// groupWarnings returns warnings by their causes. The most harmful one leads each group, and its group comes first.
-func groupWarnings(all []warning) (groups [][]warning) {
-	for _, w := range slices.SortedStableFunc(slices.Values(all), func(a, b warning) int { return cmp.Compare(a.harm, b.harm) }) {
-		own := xslices.FindOrAdd(&groups, nil, func(g *[]warning) bool { return (*g)[0].cause.Shares(w.cause) })
-		*own = append(*own, w)
-	}
-	return groups
 }
 
 // printWarnings prints one warning for each cause.
 func (r *runner) printWarnings(t testing.TB) {
 	t.Helper()
-	for _, group := range groupWarnings(r.warnings) {
-		text := group[0].line()
-		if len(group) > 1 {
-			text += " (and " + phrase.Count(len(group)-1, "similar case") + ")"
+	for _, group := range report.GroupsOf(r.warnings) {
+		if w := group.Summary(); testing.Verbose() { // the details are beside its run
+			r.printWarning(t, w.Headline)
+		} else {
+			r.printWarning(t, w.Lines("").String())
 		}
-		if !testing.Verbose() { // -v has printed all details beside the run
-			text = strings.Join(append([]string{text}, group[0].pointers()...), "\n  ")
-		}
-		r.printWarning(t, text)
 	}
-}
-
-// pointers returns the lines of a warning that say why it occurred, where, and how to reproduce it.
-func (w warning) pointers() []string {
-	isShown := func(line string) bool {
-		return causeOrPlace.MatchString(line) || w.isFinding() && strings.HasPrefix(line, "fix: ")
-	}
-	return append(xslices.Filter(w.details, isShown), "replay: "+w.replay)
 }
 
 var causeOrPlace = regexp.MustCompile(`^cause: |^ +\w+ at \S+:\d+`)

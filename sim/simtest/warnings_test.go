@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/report"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
@@ -21,13 +22,12 @@ func TestWarningsWithOneCauseShareALine(t *testing.T) {
 		{Kind: exits.NeedlessExit, Service: "app", Subject: "not the leader"},
 		{Kind: exits.Standstill},
 	} {
-		w := warning{headline: fmt.Sprint(i)}
-		w.cause, w.harm = search.CauseOfRepair(repair)
-		r.addWarning(w)
+		repair.Headline = fmt.Sprint(i)
+		r.warnings = append(r.warnings, search.WarningOf(repair))
 	}
-	r.addWarning(warning{headline: "4", harm: promise.SilentLoss})
-	got := xslices.Map(groupWarnings(r.warnings), func(group []warning) string {
-		return strings.Join(xslices.Map(group, func(w warning) string { return w.headline }), " ")
+	r.warnings = append(r.warnings, report.Warning{Headline: "4", Harm: int(promise.SilentLoss)})
+	got := xslices.Map(report.GroupsOf(r.warnings), func(group report.Group) string {
+		return strings.Join(xslices.Map(group, func(w report.Warning) string { return w.Headline }), " ")
 	})
 	if want := []string{"4", "3", "0 2", "1"}; !slices.Equal(got, want) {
 		t.Errorf("groups %q, want %q", got, want)
@@ -60,17 +60,25 @@ func TestAReportShowsEachFaultOnce(t *testing.T) {
 	if o.key() == "" {
 		t.Fatal("no record was lost")
 	}
-	report := r.describe(a, &o, &o, shrinking{})
-	if strings.Count(report, "app-1 is killed") != 1 || strings.Count(report, "n2 is frozen") != 1 {
-		t.Error(report)
+	text := r.describe(a, &o, &o, shrinking{})
+	if strings.Count(text, "app-1 is killed") != 1 || strings.Count(text, "n2 is frozen") != 1 {
+		t.Error(text)
 	}
 }
 
 func TestAnExitAmongTheEventsIsNotLoggedAgain(t *testing.T) {
-	const report = "lost\n  15.900s  app-1 exited: EOF\n"
+	const text = "lost\n  15.900s  app-1 exited: EOF\n"
 	for line, want := range map[string]bool{"15.9s  app-1 exited: EOF": true, "5.9s  app-1 exited: EOF": false, "15.9s  app-2 exited: EOF": false, "app exited 1 more time": false} {
-		if showsEvent(report, line) != want {
+		if showsEvent(text, line) != want {
 			t.Errorf("%q: want %v", line, want)
+		}
+	}
+}
+
+func TestThePageListsTheCheckThatFailed(t *testing.T) {
+	for key, want := range map[string]string{losslessKey: "Config.Lossless", "L3": "rule L3 record lost", "shop_test.go:12": "the check at shop_test.go:12", misuseKey + "shop_test.go:12": ""} {
+		if got := checkOf(key); got != want {
+			t.Errorf("%s: got %q, want %q", key, got, want)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"trial/checks"
 	"trial/engine/kafka/weakness"
+	"trial/internal/report"
 	"trial/internal/service/baseline"
 	"trial/internal/service/identity"
 	"trial/internal/service/promise"
@@ -118,29 +119,23 @@ func (r *runner) isFinding(a attempt, o *outcome, run func(attempt) outcome) boo
 	return control.result.Virtual > 0 && !slices.ContainsFunc(blamed, func(w *promise.Weakness) bool { return slices.Contains(control.Weaknesses, w.Kind) })
 }
 
-// warningOfFinding returns the warning for a run for which isFinding holds.
-func warningOfFinding(name string, o *outcome, replay string) warning {
-	w := warning{run: name, harm: identity.NoHarmShown, replay: replay}
-	kind := string(o.Briefs[o.fails[0].text].Weakness.Kind)
-	w.cause = search.WarningCause{Code: kind, Known: kind}
-	w.headline, w.details = promise.Lines(o.printed(0).text)
-	return w
-}
-
 // tellFinding reports such a run of the search. Shrinking takes long, so only a strict test, which fails anyway, shrinks its first one.
 func (x *executor) tellFinding(t testing.TB, judged *search.Outcome) {
 	t.Helper()
 	in, o := ranOf(judged).in, &ranOf(judged).outcome
-	isFirst := !slices.ContainsFunc(x.warnings, warning.isFinding)
+	isFirst := !slices.ContainsFunc(x.warnings, isAboutKafka)
 	if isFirst && x.cfg.Strict && !in.final && x.cfg.ShrinkRuns > 0 && x.repeats() {
 		if small, again, _ := x.shrink(judged, x.repeatWhole); again != nil && again.key() == o.key() {
 			in.attempt, o = small, again
 		}
 	}
-	w := warningOfFinding(in.name, o, x.replayLine(in))
-	x.addWarning(w)
-	x.showWarning(t, in, o)
-	x.skip = w.text()
+	x.skip = x.warnOfFailed(t, in, o, x.warningOfFinding(in, o))
 }
 
-func (w warning) isFinding() bool { return baseline.Entry{Known: w.cause.Known}.IsWeakness() }
+// warningOfFinding returns the warning for a run for which isFinding holds.
+func (r *runner) warningOfFinding(in input, o *outcome) report.Warning {
+	kind := string(o.Briefs[o.fails[0].text].Weakness.Kind)
+	return r.warningOf(in, o, report.Cause{Code: kind, Known: kind}, identity.NoHarmShown)
+}
+
+func isAboutKafka(w report.Warning) bool { return baseline.Entry{Known: w.Known}.IsWeakness() }

@@ -3,7 +3,6 @@ package command
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"path/filepath"
 	"strings"
 
@@ -92,11 +91,6 @@ func HuntReplay(file, engine, seed, faults string) string {
 // HuntNotes says what the runs have left out, and where an interrupt has found the hunt.
 func HuntNotes(r *report.Report) string {
 	text := r.RemarksText()
-	for _, a := range r.Accepted {
-		if a.Runs > 0 {
-			text += fmt.Sprintln("accepted:", a)
-		}
-	}
 	switch {
 	case r.Verdict == report.Interrupted:
 		return r.Text()

@@ -117,11 +117,8 @@ func (s *Shards) Print(out io.Writer) (err error) {
 	all := collected{Trials: s.Trials(s.Verbose)}
 	for i, t := range all.Trials {
 		offered := t.OfferMerged(t.Trial, report.Options{Artifacts: s.folder(i), Line: report.Line{Command: cli.Command("simrun try")}})
-		if offered {
-			t.WithMistakes = append(t.WithMistakes, s.folder(i))
-		}
-		if (t.KeptGoing || t.Strict) && len(t.WithMistakes) > 0 { // the command of one shard has only its own situations
-			t.AcceptAll = cli.Command("simrun accept") + " " + escape.ShellLine(append(t.WithMistakes, baseline.ReasonPlaceholder))
+		if offered && (t.KeptGoing || t.Strict) { // the command of one shard has only its own situations
+			t.AcceptAll = cli.Command("simrun accept") + " " + escape.ShellLine([]string{s.folder(i), baseline.ReasonPlaceholder})
 		}
 	}
 	unwritten := s.writePages(all.Trials)

@@ -1,8 +1,7 @@
 package overview
 
 import (
-	"slices"
-
+	"trial/internal/report"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 )
@@ -27,14 +26,14 @@ func (a *Accepted) join(other Accepted) {
 	}
 }
 
-// withOccurrences returns the accepted mistakes with their evidence.
-func (t *Trial) withOccurrences() []Accepted {
-	list := slices.Clone(t.Accepted)
-	for _, seen := range t.Occurred {
-		if a := xslices.Find(list, func(a *Accepted) bool { return a.ID == seen.ID }); a != nil {
-			a.join(seen)
+// accepted returns the baseline entries with their evidence.
+func (t *Trial) accepted() []Accepted {
+	return xslices.Map(t.Accepted, func(x report.Accepted) Accepted {
+		a := Accepted{ID: x.ID, Mistake: x.Sentence, Place: x.Place, Reason: x.Reason, Runs: x.Runs, Rows: x.Scenarios}
+		if seen := xslices.Find(t.Occurred, func(seen *Accepted) bool { return seen.ID == a.ID }); seen != nil {
+			a.join(*seen)
 			a.Runs = max(a.Runs, len(seen.Rows))
 		}
-	}
-	return list
+		return a
+	})
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"trial/internal/report"
 	"trial/internal/service/baseline"
 	"trial/internal/service/promise"
 )
@@ -17,7 +18,7 @@ func TestAnAcceptedMistakeHasItsRecordsAndNewSituationsFromAllShards(t *testing.
 		e.AddAccepted(situation, o)
 		return e
 	}
-	a := Trial{Evidence: *shard("stop").With(shard("kill")), Accepted: []Accepted{{ID: entry.ID()}}}.Doc().Accepted[0]
+	a := Trial{Evidence: *shard("stop").With(shard("kill")), Result: report.Result{Accepted: []report.Accepted{{ID: entry.ID()}}}}.Doc().Accepted[0]
 	if a.Records != 2 || a.Runs != 2 || len(a.Steps) != 1 || !slices.Equal(a.NewRows, []string{"kill"}) {
 		t.Errorf("%+v", a)
 	}

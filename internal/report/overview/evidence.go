@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/internal/page"
+	"trial/internal/report"
 	"trial/internal/report/timeline"
 	"trial/internal/service/promise"
 	"trial/internal/service/text"
@@ -115,6 +116,25 @@ func StoryOfText(text string) Story {
 	s := Story{Headline: headline}
 	s.AddText("Details", further...)
 	return s
+}
+
+// StoryOfWarning returns the story of a warning that has no events.
+func StoryOfWarning(w report.Warning) Story {
+	s := StoryOfText(w.Headline)
+	s.Warning, s.Kind, s.Subject = true, w.Code, w.Subject
+	s.AddText("Details", w.Details...)
+	s.AddCommand("Replay", w.Replay)
+	return s
+}
+
+// LabelledOf returns the lines that have a label.
+func LabelledOf(lines report.Lines) (list []Labelled) {
+	for _, l := range lines {
+		if l.Label != "" {
+			list = append(list, Labelled{strings.ToUpper(l.Label[:1]) + l.Label[1:], l.Text, l.Code})
+		}
+	}
+	return list
 }
 
 // AddText adds some lines, unless they are empty.

@@ -70,7 +70,7 @@ func (t *Trial) sentence(run Run) string {
 		}
 		return cmp.Or(run.Why, "A guarantee was violated.")
 	case Known:
-		own := xslices.Filter(t.Accepted, func(a Accepted) bool { return slices.Contains(a.Rows, run.Name) })
+		own := xslices.Filter(t.accepted(), func(a Accepted) bool { return slices.Contains(a.Rows, run.Name) })
 		what := cmp.Or(strings.Join(xslices.Map(own, func(a Accepted) string { return a.Mistake }), "; "), run.Why)
 		return strings.TrimSuffix("Only accepted failures occurred: "+what, ": ") + "."
 	case NotReached:

@@ -9,6 +9,7 @@ import (
 
 	"trial/internal/page"
 	"trial/internal/phrase"
+	"trial/internal/report"
 	"trial/internal/service"
 	"trial/internal/service/coverage"
 	"trial/internal/xslices"
@@ -16,25 +17,16 @@ import (
 
 // Trial is the result of a trial or of a Go test.
 type Trial struct {
-	Head
+	Title string
+	Facts []string // see Head
+	report.Result
 	Evidence
 	Account    []coverage.PromiseAccount
 	Map        *service.Map // may be nil
 	Situations service.Coverage
 	// Untried counts the planned situations that the budget has left out.
-	Untried  int
-	Accepted []Accepted
-	Code     *Coverage
-	Notes    []Labelled
-}
-
-// Note adds the texts that are not empty to the notes.
-func (t *Trial) Note(label string, texts ...string) {
-	for _, text := range texts {
-		if text != "" {
-			t.Notes = append(t.Notes, Labelled{Label: label, Text: text})
-		}
-	}
+	Untried int
+	Code    *Coverage
 }
 
 // HTML returns the page.
@@ -51,8 +43,8 @@ func (t Trial) HTML() ([]byte, error) {
 // Doc returns the data of the page.
 func (t Trial) Doc() *Doc {
 	t.Stories, t.Notes = t.shownStories(), slices.Clip(t.Notes)
-	t.Accepted = t.withOccurrences()
-	d := &Doc{Head: t.Head, Promises: xslices.Map(t.Account, t.promise), Stories: t.Stories, Accepted: t.Accepted, Code: t.Code}
+	d := &Doc{Head: Head{t.Title, t.Facts, t.Verdict, t.Words, t.Headline, t.Gaps},
+		Promises: xslices.Map(t.Account, t.promise), Stories: t.Stories, Accepted: t.accepted(), Code: t.Code}
 	if len(t.Situations) > 0 {
 		d.Unit = "scenario"
 		d.Rows, d.Unnamed = t.situationRows()
@@ -60,19 +52,19 @@ func (t Trial) Doc() *Doc {
 		d.Unit, d.Rows = "run", t.runRows()
 	}
 	if len(t.Runs) >= mostRuns {
-		t.Note("Omitted", fmt.Sprintf("after the first %d runs, this page lists only those that did not pass", mostRuns))
+		t.Notes.Add("omitted", fmt.Sprintf("after the first %d runs, this page lists only those that did not pass", mostRuns))
 	}
 	if pairs := t.Situations.Pairs(); pairs != nil {
-		t.Note("Combinations", fmt.Sprintf("%v pairs of conditions were tested together and passed", pairs))
+		t.Notes.Add("combinations", fmt.Sprintf("%v pairs of conditions were tested together and passed", pairs))
 	}
 	if t.Map != nil {
 		d.Services = xslices.Map(t.Map.Services, serviceOf)
-		t.Note("Not simulated", t.Map.NotSimulated())
+		t.Notes.Add("not simulated", t.Map.NotSimulated())
 	}
 	if slices.ContainsFunc(d.Stories, func(s Story) bool { return s.Timeline != "" }) {
 		d.Viewer = page.TimelineViewer()
 	}
-	d.Notes = t.Notes
+	d.Notes = LabelledOf(t.Notes)
 	return d
 }
 
@@ -83,9 +75,8 @@ func (t *Trial) shownStories() []Story {
 		return !s.Single || slices.ContainsFunc(t.Stories, func(bug Story) bool { return !bug.Warning && len(bug.Rows) > 1 && slices.Contains(bug.Rows, s.Rows[0]) })
 	})
 	for _, x := range xslices.Filter(t.Situations, service.Result.Apart) {
-		s := StoryOfText(x.Why + "\n" + x.Story)
-		s.Warning, s.Rows = true, []string{x.Name}
-		s.AddCommand("Replay", x.Replay)
+		s := StoryOfWarning(report.Warning{Headline: x.Why + "\n" + x.Story, Replay: x.Replay})
+		s.Rows = []string{x.Name}
 		xslices.FindOrAdd(&list, s, func(old *Story) bool { return slices.Contains(old.Rows, x.Name) })
 	}
 	return list
@@ -143,7 +134,7 @@ func (t *Trial) breaches(a coverage.PromiseAccount) (State, string) {
 		return Warned, words + ", as a warning"
 	case a.Rounds[coverage.Broken] == 0:
 		return "", ""
-	case slices.ContainsFunc(t.Accepted, func(x Accepted) bool { return x.Runs > 0 }):
+	case slices.ContainsFunc(t.accepted(), func(x Accepted) bool { return x.Runs > 0 }):
 		return Known, words + ", as an accepted failure"
 	}
 	return Warned, words

@@ -6,16 +6,16 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/report"
 	"trial/internal/service"
 	"trial/internal/service/coverage"
 	"trial/internal/xslices"
 )
 
 func sample() Trial {
-	return Trial{Head: Head{Verdict: "pass"},
+	return Trial{Result: report.Result{Verdict: "pass", Accepted: []report.Accepted{{Sentence: "an early commit", Runs: 1, Scenarios: []string{"stop"}}}},
 		Evidence: Evidence{Planned: []string{"it's late"}, Select: [2]string{"simrun try --situations", "-- app"},
 			Runs: []Run{{Name: "kill", State: Passed, Checked: 9, Faults: []Step{{Text: "kill app-1"}}, Standstill: time.Second, Command: "again"}}},
-		Accepted: []Accepted{{Mistake: "an early commit", Runs: 1, Rows: []string{"stop"}}},
 		Situations: service.Coverage{{Name: "kill", Result: service.Occurred}, {Name: "odd", Result: service.Failed, Why: "lost", Story: "  how", Replay: "replay"},
 			{Name: "stop", Result: service.Accepted}, {Name: "call", Result: service.NotReached, Why: "it calls nobody"},
 			{Name: "rare", Result: service.NotTried}, {Name: "it's late", Result: service.NotTried}}}

@@ -3,7 +3,6 @@ package exits
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -36,6 +35,7 @@ type Warning struct {
 	Stack         []string
 	// Scenario is the name of the fault scenario whose run gave the warning, or "".
 	Scenario string `json:",omitempty"`
+	Replay   string `json:",omitempty"` // the command that repeats that run
 	// AsCrash is the subject of the crash for which earlier releases have taken an exit, or "".
 	AsCrash string `json:"-"`
 }
@@ -48,15 +48,6 @@ func Standstills(subject, headline string) []Warning {
 	return []Warning{{Kind: Standstill, Subject: subject, Headline: headline}}
 }
 
-// ReplayLabel begins the last line of Text.
-const ReplayLabel = "Replay: "
-
-// Text returns the warning of a run with a name, which may be "", and with a replay line.
-func (w Warning) Text(run, replay string) string {
-	headline := strings.TrimPrefix(run+": "+w.Headline, ": ")
-	return strings.Join(slices.Concat([]string{headline}, w.Stack, []string{ReplayLabel + replay}), "\n  ")
-}
-
 func seconds(at time.Duration) string {
 	return fmt.Sprintf("%.3fs", at.Truncate(time.Millisecond).Seconds())
 }
@@ -64,11 +55,16 @@ func seconds(at time.Duration) string {
 // Told has the warnings that a report has.
 type Told []Warning
 
-// Add adds a warning, and reports whether it is about a further bug.
-func (t *Told) Add(w Warning) bool {
-	isNew := !slices.ContainsFunc(*t, func(x Warning) bool {
+// Has reports whether one of them is about the same bug as w.
+func (t Told) Has(w Warning) bool {
+	return slices.ContainsFunc(t, func(x Warning) bool {
 		return x.Kind == w.Kind && x.Service == w.Service && x.Subject == w.Subject && x.Line == w.Line
 	})
+}
+
+// Add adds a warning, and reports whether it is about a further bug.
+func (t *Told) Add(w Warning) bool {
+	isNew := !t.Has(w)
 	if isNew {
 		*t = append(*t, w)
 	}

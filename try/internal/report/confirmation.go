@@ -83,7 +83,6 @@ func (r *Report) addConfirm() {
 		return
 	}
 	r.confirm = []Flag{{Name: "confirm", Form: Bare}}
-	r.Confirm = r.replay.with(r.confirm).Text(r.spec)
 }
 
 // SetConfirmations replaces the offer to confirm a failure by the results.
@@ -126,5 +125,5 @@ func (r *Report) confirmationsText() string {
 	if slices.ContainsFunc(r.Confirmations, func(c Confirmation) bool { return c.Result == DidNotOccur }) && r.Verdict == Fail {
 		b.WriteString("  Each environment has its own timing, so a failure that depends on a race may not reproduce there.\n")
 	}
-	return b.String()
+	return strings.TrimSuffix(b.String(), "\n")
 }

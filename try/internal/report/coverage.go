@@ -194,3 +194,12 @@ func (l LoadFile) shortfall() string {
 func (l LoadFile) assumption() string {
 	return fmt.Sprintf("only the first %[2]d lines of %[1]s were sent during faults; a higher rate sends more", l.File, l.InRounds)
 }
+
+// noteExits counts the exits of the runs in a pass. Only a verbose report prints them, because an exit that needs a fix is a warning.
+func (r *Report) noteExits(all exits.Tally) {
+	notes := all.Notes()
+	for i := range notes {
+		notes[i].Verbose = true
+	}
+	r.Exits, r.Notes = all, slices.Concat(notes, r.Notes)
+}

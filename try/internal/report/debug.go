@@ -29,14 +29,14 @@ func (r *Report) addDebug(o *Run) {
 	if f.Record.At > debugMargin {
 		flags = append(flags, Flag{Name: "at", Value: promise.When(f.Record.At - debugMargin)})
 	}
-	r.debug, r.Debug = flags, r.replay.with(flags).Text(r.spec)
+	r.debug = flags
 }
 
 // Debugged changes the concluded report of a run with a debugger. Such a run does not repeat, so the report loses its hash, and the
 // lines with its times. Its replay is that of plain, the run without the debugger. recorded is the file of a Record, or "".
 func (r *Report) Debugged(o, plain *Run, recorded string) {
-	r.Hash, r.Rerun, r.Replay, r.Look, r.Debug, r.Confirm = "", "", "", "", "", ""
-	r.replay, r.look, r.debug, r.confirm = nil, nil, nil, nil
+	r.Hash, r.Rerun, r.replay, r.look, r.debug, r.confirm = "", "", nil, nil, nil, nil
+	r.spellCommands()
 	for i := range r.Runs {
 		r.Runs[i].Hash = ""
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
+	"trial/internal/report"
 	"trial/internal/service"
 	"trial/internal/service/coverage"
 	"trial/internal/service/promise"
@@ -68,7 +69,7 @@ func (r *Report) decide() {
 	case verdict.FailStrict:
 		var reasons []string
 		if f.Warnings > 0 {
-			reasons = append(reasons, phrase.Count(len(r.warningGroups()), "new warning"))
+			reasons = append(reasons, phrase.Count(len(report.GroupsOf(r.warnings())), "new warning"))
 		}
 		if len(f.Shortfalls) > 0 {
 			reasons = append(reasons, "INCOMPLETE: "+phrase.Count(len(r.Shortfalls), "coverage gap"))

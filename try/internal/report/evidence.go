@@ -1,13 +1,10 @@
 package report
 
 import (
-	"cmp"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"os"
 	"slices"
-	"time"
 
 	"trial/internal/program"
 	"trial/internal/report/overview"
@@ -91,17 +88,6 @@ func (r *Report) tellRun(situation string, o *Run, isWarning bool) {
 	e.Stories = append(e.Stories, s)
 }
 
-// warnOfPassed adds a warning of a run that has kept its promises. at is the time of its event, or 0 if that is not known.
-func (r *Report) warnOfPassed(o *Run, text string, at time.Duration, stack []string) {
-	r.Warnings = append(r.Warnings, text)
-	s, e := overview.Story{Warning: true, Rows: []string{o.name()}}, &r.evidence
-	s.Headline, _ = promise.Lines(text)
-	s.AddText("Stacks", stack...)
-	s.AddCommand("Replay", r.options.Line.Of(o).Text(r.spec))
-	e.undrawn = append(e.undrawn, undrawn{len(e.Stories), &ruling.Failure{At: cmp.Or(at, o.Virtual), Failure: promise.Failure{Headline: s.Headline}}})
-	e.Stories = append(e.Stories, s)
-}
-
 // DrawStories adds timelines to the stories of the latest run. recorded returns that run with the timeline of a failure, if it can.
 func (r *Report) DrawStories(recorded func(*ruling.Failure) *Run) {
 	list := r.evidence.undrawn
@@ -141,18 +127,7 @@ func (r *Report) story() overview.Story {
 	s.AddText("Faults", r.Faults...)
 	s.AddText("Output", r.Output...)
 	s.AddText("Stacks", r.Stacks...)
-	s.AddCommand("Rerun the test", r.Rerun)
-	s.AddCommand("Replay", r.Replay)
-	for _, x := range []struct {
-		label, whole string
-		flags        []Flag
-	}{{"Open a shell", r.Look, r.look}, {"Debug", r.Debug, r.debug}, {"Confirm", r.Confirm, r.confirm}} {
-		s.AddCommand(x.label, r.shortest(x.flags, x.whole))
-	}
-	for _, o := range xslices.Filter(r.Offers, func(o Offer) bool { return !o.Warning }) {
-		s.AddCommand("Keep", o.Keep)
-		s.AddCommand("Accept", o.Accept)
-	}
+	s.Commands = overview.LabelledOf(r.commands(true))
 	return s
 }
 
@@ -169,9 +144,7 @@ func (r *Report) wholeEvidence() *overview.Evidence {
 	line := r.options.Line
 	e.Select = [2]string{line.Command + " " + r.spec.Redaction.ShellLine(append(wordsOf(line.Flags, false), "--situations")), r.spec.Redaction.ShellLine(line.Args)}
 
-	data, _ := json.Marshal(e)
-	safe := new(overview.Evidence)
-	_ = json.Unmarshal(r.spec.Redaction.JSON(data), safe)
+	safe := hidden(r.spec, e)
 	for i := range safe.Stories { // a short secret may be among the letters of compressed data
 		safe.Stories[i].Timeline = e.Stories[i].Timeline
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
+	"trial/internal/report"
 	"trial/internal/service"
 	"trial/internal/service/blame"
 	"trial/internal/service/promise"
@@ -17,68 +18,63 @@ import (
 // A short report of a failure has at most so many lines of output, and bytes in each of these.
 const mostOutput, longestOutput = 5, 300
 
-// printFailure prints what has broken, the cause, the code and the events, each once. The first line begins with a prefix.
-func (r *Report) printFailure(p *printer, prefix string, isShort bool) {
+// failureLines returns what has failed, the cause, the code and the events, each once. The first line begins with a prefix.
+func (r *Report) failureLines(prefix string, verbose bool) (l report.Lines) {
 	headline, story := promise.Lines(r.Failure)
 	b := cmp.Or(r.Broken, &Breach{})
-	if b.Why != "" || len(b.Story) > 0 { // an error, and the failure of an older shard, have only their text
-		headline, story = r.Headline, b.Story
-		if isShort {
-			story = b.ShortStory
+	if b.Why != "" || len(b.Story) > 0 { // an error has only its text
+		headline, story = r.Headline, b.ShortStory
+		if verbose {
+			story = b.Story
 		}
 	}
-	p.wrap(len("FAIL: "), prefix+headline)
-	p.prose("expected", b.Expected)
-	p.prose("actual", b.Actual)
-	p.prose("cause", b.Why)
-	p.prose("fix", r.Should)
-	for _, f := range xslices.Filter(r.InCode, func(f Finding) bool { return f.Situation == "" && !(isShort && f.Aside) }) {
-		printFinding(p, f)
+	l.Add("", prefix+headline)
+	l.Add("expected", b.Expected)
+	l.Add("actual", b.Actual)
+	l.Add("cause", b.Why)
+	l.Add("fix", r.Should)
+	for _, f := range xslices.Filter(r.InCode, func(f Finding) bool { return f.Situation == "" && (verbose || !f.Aside) }) {
+		l = append(l, f.lines()...)
 	}
-	p.history(story...)
-	if hasFaultEvents := len(b.Events) > 0; len(r.Faults) > 0 && !(isShort && (hasFaultEvents || len(r.Faults) > promise.MostNeeded && r.ShrinkRuns == 0)) {
-		p.verbatim("faults:")
-		p.history(r.faultLines()...)
+	l.AddIndented(story...)
+	isUnshrunk := len(r.Faults) > promise.MostNeeded && r.ShrinkRuns == 0
+	if len(r.Faults) > 0 && (verbose || len(b.Events) == 0 && !isUnshrunk) { // events include their faults
+		l.Add("", "faults:")
+		l.AddIndented(r.FaultSentences...)
 	}
 	output := r.Output
-	if isShort && r.Verdict == Fail {
+	if !verbose && r.Verdict == Fail {
 		output = shortOutput(output)
 	}
 	if len(output) > 0 {
-		p.verbatim("last output:")
+		l.Add("", "last output:")
 	}
-	p.verbatim(slices.Concat(output, r.Stacks)...)
-	if found := r.foundBy(); !isShort {
-		p.prose("found by", xslices.Map(found, func(x service.Result) string { return fmt.Sprintf("%s (%s)", service.Title(x.Name), x.Family) })...)
+	l.AddVerbatim("", slices.Concat(output, r.Stacks)...)
+	if verbose {
+		l.Add("found by", xslices.Map(r.foundBy(), func(x service.Result) string { return fmt.Sprintf("%s (%s)", service.Title(x.Name), x.Family) })...)
 	} else if r.hasFailedRun() && (r.took == nil || r.KeptGoing) { // otherwise the result says it
-		p.prose("found by", r.originText())
+		l.Add("found by", r.originText())
 	}
+	return l
 }
 
-// faultLines returns the faults in English. The shards of earlier releases have only their syntax.
-func (r *Report) faultLines() []string {
-	if r.FaultSentences == nil {
-		return r.Faults
-	}
-	return r.FaultSentences
-}
-
-// printFinding says what a finding is, and then prints its lines, the one to change first.
-func printFinding(p *printer, f Finding) {
+// lines says what a finding is, and then shows its lines of code, the one to change first.
+func (f Finding) lines() (l report.Lines) {
 	if f.Code != blame.CommitLine || len(f.Places) == 0 { // that line speaks for itself
-		p.prose("code", f.Text)
+		l.Add("code", f.Text)
 	}
-	indent, label := strings.Repeat(" ", labelWidth), "at"
+	label := "at"
 	if f.Aside {
 		label = "near"
 	}
 	for i, place := range f.Places {
-		if text := strings.TrimSuffix(place.title()+": "+place.Source, ": "); i == 0 {
-			p.command(label, strings.TrimPrefix(text, roleWords[blame.Setting]))
+		if i == 0 {
+			l.AddVerbatim(label, strings.TrimPrefix(place.String(), roleWords[blame.Setting]))
 		} else {
-			p.verbatim(indent + text)
+			l.AddVerbatim("", strings.Repeat(" ", labelWidth)+place.String())
 		}
 	}
+	return l
 }
 
 // originText names the scenario of a failure, and counts its faults.
@@ -117,4 +113,13 @@ func shortOutput(all []string) (lines []string) {
 		}
 	}
 	return lines[max(len(lines)-mostOutput, 0):]
+}
+
+// foundBy returns the situations that have shown the failure of the report.
+func (r *Report) foundBy() service.Coverage {
+	found := r.FoundBy
+	if found == nil && !r.KeptGoing {
+		found = r.Situations.With(service.Failed)
+	}
+	return xslices.Filter(found, func(x service.Result) bool { return !x.Apart() })
 }

@@ -22,7 +22,7 @@ func TestAFailureBeginsWithItsCauseAlsoAfterJSON(t *testing.T) {
 	rep, _ := concluded(t, made, ended(world.Outcome{Faults: promise.Faults{{Text: "kill n1"}}, Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: f}}}))
 	rep.InCode = []Finding{{Text: "the setting"}, {Text: "by chance", Aside: true}}
 	want := "FAIL: a is lost\ncause:    " + f.Reason + "\nfix:      begin earlier\ncode:     the setting\n"
-	if short, full := rep.Text(), rep.fullText(); !strings.HasPrefix(short, want) || strings.Contains(short, "by chance") || !strings.Contains(full, "by chance") {
+	if short, full := rep.Text(), rep.text(true); !strings.HasPrefix(short, want) || strings.Contains(short, "by chance") || !strings.Contains(full, "by chance") {
 		t.Errorf("%s\n%s", short, full)
 	}
 	if history, _, _ := strings.Cut(rep.Text(), "replay:"); strings.Count(history, "n1 is killed") != 1 || !strings.Contains(history, "1.000s  load sent a") {
@@ -54,5 +54,5 @@ func TestAStrictFailureHasTheStoryOfItsWorstWarning(t *testing.T) {
 	rep := sketch(t, "")
 	rep.Situations = service.Coverage{{Result: service.Failed, Advisory: true, Why: "a waits", Story: "  why: too large", Replay: "again"}}
 	rep.ApplyStrict()
-	match(t, rep.Text(), "a waits\n  why: too large\n  Replay: again\n")
+	match(t, rep.Text(), "a waits\n  why: too large\n  replay: again\n")
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/internal/phrase"
+	"trial/internal/report"
 	"trial/internal/service"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
@@ -15,19 +16,19 @@ import (
 func (r *Report) End(took time.Duration) { r.took = &took }
 
 // resultText has the verdict, the counts and the time. Its line has a label, so that scripts find one line PASS or FAIL for each result.
-func (r *Report) resultText(isShort bool) string {
+func (r *Report) resultText(verbose bool) string {
 	precision := time.Second
 	if *r.took < 10*time.Second {
 		precision /= 10
 	}
-	parts := r.counts(isShort)
+	parts := r.counts(verbose)
 	if r.hasFailedRun() && !r.KeptGoing {
 		parts = []string{r.originText()}
 	}
 	if r.NotRun != 0 {
 		parts = append(parts, r.notRunText())
 	}
-	if *r.took > 0 || r.Verdict == Interrupted { // the reports of older shards have no time
+	if *r.took > 0 || r.Verdict == Interrupted {
 		parts = append(parts, fmt.Sprint("took ", r.took.Round(precision)))
 	}
 	return r.verdictWords() + "; " + strings.Join(parts, ", ")
@@ -97,7 +98,7 @@ func scenarioCounts(all service.Coverage) string {
 func (r *Report) countsScenarios() bool { return r.Situations.Tried() > 0 && !r.OnlyRounds }
 
 // counts are in situations if the trial has tried any, and else in rounds.
-func (r *Report) counts(isShort bool) (list []string) {
+func (r *Report) counts(verbose bool) (list []string) {
 	add := func(n int, text string) {
 		if n > 0 {
 			list = append(list, text)
@@ -113,9 +114,9 @@ func (r *Report) counts(isShort bool) (list []string) {
 	if r.BudgetEnded && r.Untried == 0 {
 		list = append(list, "the rest skipped for lack of time")
 	}
-	warnings := len(r.warningGroups())
+	warnings := len(report.GroupsOf(r.warnings()))
 	add(warnings, phrase.Count(warnings, "warning"))
-	if !isShort {
+	if verbose {
 		add(r.Exits.Total(), phrase.Count(r.Exits.Total(), "service exit"))
 	}
 	if r.Verdict == Pass {

@@ -85,12 +85,6 @@ func wordsOf(flags []Flag, onTerminal bool) []string {
 	return words
 }
 
-// with returns the line with further flags before its own.
-func (l Line) with(flags []Flag) Line {
-	l.Flags = slices.Concat(flags, l.Flags)
-	return l
-}
-
 func (f Flag) variable() string {
 	name, _, _ := strings.Cut(f.Value, "=")
 	return name
@@ -105,7 +99,21 @@ func (f Flag) hidesValue(onTerminal bool) bool {
 func (r *Report) setReplay(o *Run, recorded string) {
 	line := r.options.Line.Of(o)
 	line.Recorded = recorded // a run with other faults or another seed still needs its locale
-	r.replay, r.Replay = &line, line.Text(r.spec)
+	r.replay = &line
+	r.spellCommands()
+}
+
+// spellCommands sets the text of the replay line, and of the commands that add flags to it.
+func (r *Report) spellCommands() {
+	with := func(flags []Flag) string {
+		if r.replay == nil || flags == nil {
+			return ""
+		}
+		line := *r.replay
+		line.Flags = slices.Concat(flags, line.Flags)
+		return line.text(r.spec, r.onTerminal)
+	}
+	r.Replay, r.Look, r.Debug, r.Confirm = with([]Flag{}), with(r.look), with(r.debug), with(r.confirm)
 }
 
 // addLook adds the line that opens a shell where a failure shows most. That is the wrong act of its story.
@@ -130,7 +138,7 @@ func (r *Report) LookAt(at time.Duration, o *Run) {
 		moment = promise.When(at)
 	}
 	r.look = []Flag{{Name: "at", Value: moment}, {Name: "on", Value: o.Failure.Machines(r.spec)[0]}, {Name: "shell", Form: Bare}}
-	r.Look = r.replay.with(r.look).Text(r.spec)
+	r.spellCommands()
 }
 
 // ForTerminal returns a copy of the report whose commands have the values of variables, except the secret ones. Its text wraps at
@@ -140,16 +148,8 @@ func (r Report) ForTerminal(columns int) *Report {
 	if r.replay == nil {
 		return &r
 	}
-	r.Replay, r.onTerminal = r.replay.text(r.spec, true), true
-	if r.look != nil {
-		r.Look = r.replay.with(r.look).text(r.spec, true)
-	}
-	if r.confirm != nil {
-		r.Confirm = r.replay.with(r.confirm).text(r.spec, true)
-	}
-	if r.debug != nil {
-		r.Debug = r.replay.with(r.debug).text(r.spec, true)
-	}
+	r.onTerminal = true
+	r.spellCommands()
 	for _, f := range r.replay.Flags {
 		if f.hidesValue(true) {
 			r.Notes = append(slices.Clip(r.Notes), verdict.Notef("secret-withheld", "the replay command reads %s from your environment, because it may be a secret", f.variable()))

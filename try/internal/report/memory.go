@@ -9,18 +9,20 @@ import (
 
 	"trial/internal/escape"
 	"trial/internal/phrase"
+	"trial/internal/report"
 	"trial/internal/service"
 	"trial/internal/service/baseline"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
+	"trial/internal/service/search"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 )
 
 // Memory is the part of a report about earlier trials, and about the limits of this one.
 type Memory struct {
-	Kept     []Kept     `json:"kept,omitempty"`
-	Accepted []Accepted `json:"accepted,omitempty"`
+	Kept     []Kept            `json:"kept,omitempty"`
+	Accepted []report.Accepted `json:"accepted,omitempty"`
 	// Offers has the mistake of the failure, and those of the warnings.
 	Offers []Offer `json:"mistakes,omitempty"`
 	// AcceptAll is the command that accepts all mistakes and warnings of a search that has gone on, if there are several.
@@ -50,40 +52,6 @@ type Kept struct {
 // HasFailed reports whether a run of the kept mistake has failed.
 func (k Kept) HasFailed() bool { return k.Result == service.Failed }
 
-// Accepted says how often an accepted mistake has occurred.
-type Accepted struct {
-	ID      string `json:"id"`
-	Mistake string `json:"mistake"`
-	Reason  string `json:"reason"`
-	Runs    int    `json:"runs"`
-	// Sentence describes the mistake in plain words. Older shards lack it.
-	Sentence string `json:"sentence,omitempty"`
-	// Place names its code, if that is known.
-	Place string `json:"place,omitempty"`
-	// Situations are those in which it has occurred in this trial.
-	Situations []string `json:"situations,omitempty"`
-	// Passed says that the situation that once found it has run to its end.
-	Passed bool `json:"passed,omitempty"`
-	// Shortfall is the subject of an accepted shortfall. Runs is then 1 if the trial has it.
-	Shortfall string `json:"shortfall,omitempty"`
-
-	situation string
-}
-
-func (a Accepted) String() string {
-	text := baseline.Title(cmp.Or(a.Sentence, a.Mistake), a.Place)
-	reason := "; reason: " + strings.Join(strings.Fields(a.Reason), " ")
-	switch {
-	case a.Runs > 0 && a.Shortfall != "":
-		return text + reason
-	case a.Runs > 0:
-		return text + " (seen in " + phrase.Count(a.Runs, "run") + ")" + reason
-	case a.Passed:
-		return text + " (did not occur, even in the scenario that first found it)" + reason
-	}
-	return text + " (did not occur in these runs)" + reason
-}
-
 // Offer has the commands that add a mistake to the file of the trial.
 type Offer struct {
 	Mistake string `json:"mistake"`
@@ -108,13 +76,7 @@ func (o Offer) commented() string {
 
 // ExpectAccepted adds the accepted mistakes, which have not occurred yet.
 func (r *Report) ExpectAccepted(list baseline.List) {
-	for _, e := range list {
-		a := Accepted{ID: e.ID(), Mistake: e.String(), Sentence: e.Sentence(), Place: e.Place(), Reason: e.Accepted, situation: e.Situation}
-		if e.Kind == baseline.Incomplete {
-			a.Shortfall = e.Subject
-		}
-		r.Accepted = append(r.Accepted, a)
-	}
+	r.Accepted = append(r.Accepted, xslices.Map(list, search.AcceptedOf)...)
 	r.readAccount()
 }
 
@@ -126,7 +88,7 @@ func (r *Report) CountAccepted(o *Run, ids []string) {
 		}
 		r.Accepted[i].Runs++
 		if name := o.listedAs(); name != "" {
-			r.Accepted[i].Situations = xslices.AppendNew(a.Situations, name)
+			r.Accepted[i].Scenarios = xslices.AppendNew(a.Scenarios, name)
 		}
 	}
 }
@@ -134,7 +96,7 @@ func (r *Report) CountAccepted(o *Run, ids []string) {
 // PassAccepted notes that a situation has had its faults, and has not failed.
 func (r *Report) PassAccepted(situation string) {
 	for i, a := range r.Accepted {
-		r.Accepted[i].Passed = a.Passed || service.MeansSame(a.situation, situation)
+		r.Accepted[i].Passed = a.Passed || service.MeansSame(a.Origin, situation)
 	}
 }
 
@@ -210,39 +172,6 @@ func (r *Report) writeOffers(dir string) {
 		}
 	}
 	r.joinExitOffers(dir)
-}
-
-// printMemory prints what a report says about its Memory.
-func (r *Report) printMemory(p *printer) {
-	p.prose("kept", keptText(r.Kept))
-	for _, a := range r.Accepted {
-		a.Passed = a.Passed && r.Part == nil // another shard may have it
-		if a.Runs > 0 || r.Verdict == Pass || r.Strict {
-			p.prose("accepted", a.String())
-		}
-	}
-	p.prose("ran", r.triedTexts()...)
-}
-
-// printOffers prints the commands for the mistake of a failure, or else for those of the warnings. A short pass has only those for its
-// shortfalls.
-func (r *Report) printOffers(p *printer, isShort bool) {
-	var printed []string
-	for _, o := range r.Offers {
-		switch {
-		case !o.Warning:
-			p.command("accept", o.Accept+"  # tolerate this bug from now on, and fail only on new ones")
-			if !isShort && !slices.ContainsFunc(r.Kept, Kept.HasFailed) {
-				p.command("keep", o.Keep)
-			}
-		case !r.Strict && (r.Verdict != Pass || isShort && o.entry.Kind != baseline.Incomplete):
-		case !isShort || o.together == "":
-			p.command("accept", o.commented())
-		case !slices.Contains(printed, o.together):
-			p.command("accept", o.together)
-			printed = append(printed, o.together)
-		}
-	}
 }
 
 // joinExitOffers gives the exits of a service, which share a warning, one command that accepts them all.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"trial/internal/program"
+	"trial/internal/report"
 	"trial/internal/report/overview"
 	"trial/internal/service"
 	"trial/internal/service/baseline"
@@ -106,24 +107,15 @@ func (r *Report) mergeMemory(s *Report) {
 	for _, a := range s.Accepted {
 		unseen := a
 		unseen.Runs = 0
-		sum := xslices.FindOrAdd(&r.Accepted, unseen, func(old *Accepted) bool { return old.ID == a.ID })
+		sum := xslices.FindOrAdd(&r.Accepted, unseen, func(old *report.Accepted) bool { return old.ID == a.ID })
 		sum.Runs, sum.Passed = sum.Runs+a.Runs, sum.Passed || a.Passed
-		sum.Situations = joined(slices.Clip(sum.Situations), a.Situations)
+		sum.Scenarios = joined(slices.Clip(sum.Scenarios), a.Scenarios)
 	}
 }
 
 func (r *Report) mergeWarnings(s *Report) {
-	// As in one trial, the first run with misplaced records is enough. An older report does not say what its warnings are about.
-	hasMisplaced := len(r.Warnings) > len(r.repairs) && s.Part.Digest != nil
-	for i, text := range s.Warnings {
-		isNew := !hasMisplaced && !slices.Contains(r.Warnings, text)
-		if w, isRepair := s.Part.Values.Repairs[i]; isRepair {
-			isNew = r.addRepair(w)
-		}
-		if isNew {
-			r.Warnings = append(r.Warnings, text)
-		}
-	}
+	repairs := s.Part.Values.Repairs
+	r.addRepairs(xslices.Map(slices.Sorted(maps.Keys(repairs)), func(i int) exits.Warning { return repairs[i] }))
 	r.InCode = append(r.InCode, xslices.Filter(s.InCode, func(f Finding) bool {
 		_, isKnown := r.Harms[f.Situation]
 		return f.Situation != "" && !isKnown
@@ -139,12 +131,8 @@ func (r *Report) mergeWarnings(s *Report) {
 func (r *Report) mergeCoverage(s *Report) {
 	v := s.Part.Values
 	derived := s.uncompared(v.SameResult)
-	for _, p := range s.Account { // an older shard has judged its own account
-		derived = append(derived, p.Shortfall(s.RoundsPassed))
-	}
-	derived = append(derived, xslices.Filter(slices.Concat(s.Shortfalls, s.LeftOut, s.Assumptions), olderDerived.MatchString)...)
 	for i, l := range s.LoadFiles {
-		derived = append(derived, l.shortfall(), l.assumption())
+		derived = append(derived, l.assumption())
 		if i == len(r.LoadFiles) {
 			r.LoadFiles = append(r.LoadFiles, l)
 		}
@@ -153,12 +141,8 @@ func (r *Report) mergeCoverage(s *Report) {
 	}
 	for _, gap := range v.Gaps {
 		r.account.LeaveOut(gap)
-		derived = append(derived, gap.Text)
 	}
-	for _, text := range joined(nil, s.Shortfalls, derived...) { // an older shard has no subjects
-		r.account.LeaveOut(verdict.Shortfall{Text: text})
-	}
-	r.Assumptions, r.quiet = joined(r.Assumptions, s.Assumptions, derived...), joined(r.quiet, append(v.MinorNotes, v.Settings))
+	r.Assumptions, r.quiet = joined(r.Assumptions, s.Assumptions, derived...), joined(r.quiet, v.MinorNotes)
 	r.LeftOut = joined(r.LeftOut, s.LeftOut, derived...)
 	for _, n := range s.Notes {
 		if n.Code != exits.ExitsNote && !v.Notes.Covers(n.Text) {
@@ -183,7 +167,7 @@ func (r *Report) mergeCoverage(s *Report) {
 func (r *Report) concludeMerged(shards []*Report) {
 	r.judgeSituations()
 	for _, l := range r.LoadFiles {
-		r.judgeLoad(l, shards[0].Part.Digest != nil) // an older report lacks InRounds
+		r.judgeLoad(l, true)
 	}
 	r.readAccount()
 	r.LeftOut = append(r.LeftOut, r.uncompared(shards[0].Part.Values.SameResult)...)
@@ -267,11 +251,10 @@ func (r *Report) mergeUndone(shards []*Report) {
 		case !s.HasPassedRuns():
 			undone = append(undone, fmt.Sprint("shard ", s.Part.Shard, " did not pass"))
 		}
-		for _, text := range s.UndoneOfPart() {
+		for _, text := range s.Undone {
 			undone, r.lacksTime = append(undone, fmt.Sprintf("shard %v: %s", s.Part.Shard, text)), r.lacksTime || s.BudgetEnded
 		}
 	}
-	// An older shard does not say so if its budget has ended before its first round, and it has had none of the quick list.
 	if r.Verdict == Pass && len(undone) == 0 && r.BudgetEnded && r.account.Passed+r.Situations.Tried() == 0 {
 		undone, r.lacksTime = []string{"the time budget ran out before any fault was injected"}, true
 	}
@@ -289,7 +272,7 @@ func (r *Report) hasFailedRun() bool {
 
 // WriteMerged saves the page and the coverage of a merged report in a folder.
 func (r *Report) WriteMerged(dir, title string) error {
-	html, err := r.html(title)
+	html, err := r.overview(title).HTML()
 	r.Page = nil // only the page needs it
 	if err == nil {
 		err = r.addArtifact(dir, situationsFile, html)

@@ -14,15 +14,15 @@ func TestShardsShareTheirWarningsAndAddUpTheirCounts(t *testing.T) {
 	shard := func(handled int, warning string) *Report {
 		lines := program.FileCoverage{1: {Handler: true}, 2: {Handler: true}, 3: {Handler: true}}
 		lines[handled] = program.LineCoverage{Handler: true, Handled: true}
-		r := &Report{Verdict: Pass, Warnings: []string{warning}}
-		r.Part = &Part{Values: partValues{Lines: map[string]packedLines{"a.py": pack(lines)}, Repairs: map[int]exits.Warning{0: {Kind: exits.Crash}}}}
+		r := &Report{Verdict: Pass}
+		r.Part = &Part{Values: partValues{Lines: map[string]packedLines{"a.py": pack(lines)}, Repairs: map[int]exits.Warning{0: {Kind: exits.Crash, Headline: warning}}}}
 		r.noteExits(exits.Tally{{Service: "app", Cause: exits.Cause{Error: "KeyError"}, Times: handled}})
 		return r.Published()
 	}
 	r := Merge([]*Report{shard(1, "a crash at 1s"), shard(2, "a crash at 2s")}, nil, false)
-	if !slices.Equal(r.Code.NeverRun, []string{"a.py:3"}) || len(r.Warnings) != 1 ||
+	if !slices.Equal(r.Code.NeverRun, []string{"a.py:3"}) || len(r.Published().Warnings) != 1 ||
 		r.Exits.Total() != 3 || !slices.Equal(noteTexts(r.Notes), noteTexts(r.Exits.Notes())) {
-		t.Error(r.fullText())
+		t.Error(r.text(true))
 	}
 }
 

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"trial/internal/outdir"
-	"trial/internal/phrase"
 	"trial/internal/report/overview"
 	"trial/internal/report/timeline"
 	"trial/internal/service"
+	"trial/internal/service/search"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 )
@@ -32,7 +32,7 @@ func (r *Report) WritePage(title string) {
 	} else if dir == "" || r.options.Rerun == nil {
 		return
 	}
-	html, err := r.html(r.spec.Hide(title))
+	html, err := r.overview(r.spec.Hide(title)).HTML()
 	if err == nil {
 		err = r.addArtifact(dir, situationsFile, html)
 	}
@@ -53,12 +53,12 @@ func (r *Report) addArtifact(dir, name string, content []byte) error {
 	return nil
 }
 
-// html returns the page. It needs only what the JSON of a shard has.
-func (r *Report) html(title string) ([]byte, error) { return r.overview(title).HTML() }
-
+// overview returns the page. It needs only what the JSON of a shard has.
 func (r *Report) overview(title string) overview.Trial {
-	t := overview.Trial{Evidence: *r.Page.With(nil), Account: r.Account, Map: r.Map, Situations: r.Situations, Untried: r.Untried}
-	t.Head = overview.Head{Title: title, Facts: r.pageFacts(), Verdict: string(r.Verdict), Words: r.verdictWords(), Headline: r.Headline, Shortfalls: r.Shortfalls}
+	t := overview.Trial{Title: title, Facts: r.pageFacts(), Result: r.result(true), Evidence: *r.Page.With(nil),
+		Account: r.Account, Map: r.Map, Situations: r.Situations, Untried: r.Untried}
+	t.Notes.Add("accept a coverage gap", r.shortfallCommands()...)
+	t.Notes.Add("confirmation", r.confirmationsText())
 	t.Stories = r.reportedStories(t.Stories)
 	for i, s := range t.Stories {
 		for _, o := range r.Offers {
@@ -68,9 +68,6 @@ func (r *Report) overview(title string) overview.Trial {
 		}
 		t.Stories[i].AddCommand("Accept all", r.AcceptAll)
 	}
-	for _, a := range r.Accepted {
-		t.Accepted = append(t.Accepted, overview.Accepted{ID: a.ID, Mistake: cmp.Or(a.Sentence, a.Mistake), Place: a.Place, Reason: a.Reason, Runs: a.Runs, Rows: a.Situations})
-	}
 	if c := r.Code; c != nil {
 		t.Code = &overview.Coverage{Lines: c.Lines, LinesRun: c.LinesRun, Handlers: c.Handlers, HandlersRun: c.HandlersRun}
 		for _, place := range c.NeverRun {
@@ -78,7 +75,6 @@ func (r *Report) overview(title string) overview.Trial {
 			t.Code.NeverRun = append(t.Code.NeverRun, *cmp.Or(source, &timeline.Excerpt{Title: place}))
 		}
 	}
-	r.addPageNotes(&t)
 	return t
 }
 
@@ -104,7 +100,7 @@ func (r *Report) pageFacts() (list []string) {
 	return list
 }
 
-// reportedStories makes the stories agree with the text. Several shards may have told one mistake, and an older one has only its text.
+// reportedStories makes the stories agree with the text. Several shards may have told one failure.
 func (r *Report) reportedStories(list []overview.Story) []overview.Story {
 	for i, s := range list {
 		list[i].Repeats = !slices.ContainsFunc(r.Situations, func(x service.Result) bool { return s.Warning && x.Apart() && slices.Contains(s.Rows, x.Name) })
@@ -120,10 +116,8 @@ func (r *Report) reportedStories(list []overview.Story) []overview.Story {
 		s := rep.story()
 		tell(s).Commands = s.Commands
 	}
-	for _, text := range r.Warnings {
-		s := overview.StoryOfText(text)
-		s.Warning = true
-		tell(s)
+	for _, w := range r.repairs {
+		tell(overview.StoryOfWarning(search.WarningOf(w)))
 	}
 	return list
 }
@@ -131,21 +125,4 @@ func (r *Report) reportedStories(list []overview.Story) []overview.Story {
 // failures returns the reports that have a story of their own.
 func (r *Report) failures() []*Report {
 	return xslices.Filter(append([]*Report{r}, r.Others...), func(x *Report) bool { return x.Verdict != Pass && !x.Strict })
-}
-
-func (r *Report) addPageNotes(t *overview.Trial) {
-	t.Note("Ran", r.triedTexts()...)
-	t.Note("Regression cases", keptText(r.Kept))
-	t.Note("Accept a coverage gap", r.shortfallCommands()...)
-	t.Note("Skipped", r.skippedGiven()...)
-	t.Note("Compared", strings.Join(r.Compared, ", "))
-	t.Note("Not compared", r.LeftOut...)
-	t.Note("Notes", noteTexts(r.Notes)...)
-	t.Note("Longest stall", r.standstillText())
-	if s := r.Search; s != nil {
-		t.Note("Searched", phrase.Count(s.Runs, "more run")+" after the fault scenarios")
-	}
-	t.Note("Confirmation", strings.TrimSpace(r.confirmationsText()))
-	t.Note("Not configured", r.Undescribed...)
-	t.Note("Assumed", r.Assumptions...)
 }

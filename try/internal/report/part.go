@@ -1,8 +1,8 @@
 package report
 
 import (
+	"maps"
 	"os"
-	"regexp"
 	"slices"
 	"time"
 
@@ -13,7 +13,6 @@ import (
 	"trial/internal/service/digest"
 	"trial/internal/service/exits"
 	"trial/internal/verdict"
-	"trial/internal/xslices"
 )
 
 // Part identifies a shard.
@@ -25,7 +24,7 @@ type Part struct {
 	Strict   bool   `json:"strict,omitempty"`
 	// Folder is where the report was saved. The paths of its artifacts begin with it.
 	Folder string `json:"folder,omitempty"`
-	// Digest says what has run. Older reports have only the checksum.
+	// Digest says what has run.
 	Digest *digest.Digest `json:"digest,omitempty"`
 	Values partValues     `json:"values,omitzero"`
 }
@@ -34,9 +33,9 @@ type Part struct {
 type partValues struct {
 	Took  time.Duration  `json:"took,omitempty"`
 	Notes coverage.Notes `json:"notes,omitzero"`
-	// MinorNotes are the assumptions that a short report leaves out. Earlier releases have listed such notes here, and one assumption in Settings.
+	// MinorNotes are the assumptions that a short report leaves out.
 	MinorNotes []string               `json:"minorNotes,omitempty"`
-	Settings   string                 `json:"settings,omitempty"`
+	Settings   string                 `json:"settings,omitempty"` // see Upgrade
 	Causes     map[string]cause       `json:"causes,omitempty"`
 	Repairs    map[int]exits.Warning  `json:"repairs,omitempty"` // by their indexes in Warnings
 	Lines      map[string]packedLines `json:"lines,omitempty"`
@@ -85,15 +84,8 @@ func (p packedLines) unpack() program.FileCoverage {
 const VersionOfTrial = "the version of Trial"
 
 // Differences names what two shards do not have in common. Without any they are parts of one trial.
-func (p *Part) Differences(other *Part) (names []string) {
-	switch {
-	case p.Digest != nil && other.Digest != nil:
-		names = p.Digest.Differences(other.Digest)
-	case p.Digest != nil || other.Digest != nil:
-		names = []string{VersionOfTrial}
-	case p.Checksum != other.Checksum:
-		names = []string{"their flags, files or situations"}
-	}
+func (p *Part) Differences(other *Part) []string {
+	names := p.Digest.Differences(other.Digest)
 	if p.Trial != other.Trial {
 		names = append(names, "the name of the trial")
 	}
@@ -113,10 +105,7 @@ func (r *Report) EndPart(strict bool) {
 	v.Notes, v.MinorNotes, v.Causes, v.Kills = r.coverage.notes, r.quiet, r.causes, r.kills
 	v.Gaps, v.Home = r.account.AllGaps(), baseline.HomeOf(r.spec.Dir)
 	offers, _ := os.ReadFile(baseline.FileOfAll(r.options.Artifacts, r.Part.Shard)) // a shard without offers has none
-	v.Offers, v.Repairs = string(offers), map[int]exits.Warning{}
-	for k, i := range r.ofRepairs {
-		v.Repairs[i] = r.repairs[k]
-	}
+	v.Offers, v.Repairs = string(offers), maps.Collect(slices.All(r.repairs))
 	for _, x := range slices.Concat([]*Report{r}, r.Others) {
 		v.FoundBy = append(v.FoundBy, x.FoundBy)
 		for i, o := range x.Offers {
@@ -127,18 +116,4 @@ func (r *Report) EndPart(strict bool) {
 		v.SameResult = p.String()
 	}
 	r.hideSecrets()
-}
-
-// olderUndone matches the shortfalls in which earlier releases have stored undone work. Their reports have no value for it,
-// and would otherwise merge into a pass.
-var olderUndone = regexp.MustCompile(`^the (time )?budget has ended |^the trial was interrupted before |, because the trial has ended before$`)
-
-// olderDerived matches the sentences that earlier releases have made from the values of one shard, and that have other words now.
-// Another shard may close such a gap, so keeping it would fail --strict for no reason.
-var olderDerived = regexp.MustCompile(`was broken in each round that checked it$|^each round had an exception of | rounds, and suspended in \d+$|` +
-	`^no result with faults was compared|had nothing to check|unknown outcome may have changed$|, because of unless$|meet no faults, unless the rate is higher$`)
-
-// UndoneOfPart returns the undone work of a shard, also if an earlier release has called it a pass.
-func (r *Report) UndoneOfPart() []string {
-	return slices.Concat(r.Undone, xslices.Filter(r.Shortfalls, olderUndone.MatchString))
 }

@@ -206,15 +206,14 @@ func (p Place) title() string {
 	return text
 }
 
+func (p Place) String() string { return strings.TrimSuffix(p.title()+": "+p.Source, ": ") }
+
 // findingsText returns the lines of a failure about its code. Each one begins with a line feed.
 func findingsText(all []Finding) (text string) {
 	for _, f := range all {
 		text += "\n  code: " + f.Text
 		for _, p := range f.Places {
-			text += "\n    " + p.title()
-			if p.Source != "" {
-				text += ": " + p.Source
-			}
+			text += "\n    " + p.String()
 		}
 	}
 	return text

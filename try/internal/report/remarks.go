@@ -2,9 +2,13 @@ package report
 
 import (
 	"slices"
+	"strings"
 
+	"trial/internal/report"
+	"trial/internal/service/exits"
 	"trial/internal/service/identity"
 	"trial/internal/service/promise"
+	"trial/internal/service/search"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 )
@@ -43,12 +47,24 @@ type Remark struct {
 	Replay  string   `json:"replay,omitempty"`
 }
 
+// replayLabel begins the last line of each text in Report.Warnings.
+const replayLabel = "Replay: "
+
 // Published returns a copy of the report with the fields that only its JSON has.
 func (r Report) Published() *Report {
 	r.NoteTexts, r.Remarks = noteTexts(r.Notes), nil
-	for i, group := range r.warningGroups() {
+	r.Warnings = xslices.Map(r.repairs, func(x exits.Warning) string {
+		w := search.WarningOf(x)
+		return strings.Join(slices.Concat([]string{w.Headline}, w.Details, []string{replayLabel + w.Replay}), "\n  ")
+	})
+	for i, group := range report.GroupsOf(r.warnings()) {
 		for _, w := range group {
-			r.Remarks = append(r.Remarks, w.remark(i+1))
+			x := Remark{Level: WarningLevel, Note: verdict.Note{Code: w.Code, Text: w.Headline}, Subject: w.Subject, Service: w.Service, Cause: identity.Cause(w.Proven),
+				Harm: promise.Harm(w.Harm).Name(), At: w.Raised, Scenario: w.Scenario, Group: i + 1, Details: w.Details, Replay: w.Replay}
+			if w.Hint != "" {
+				x.Facts = r.causes[w.Scenario].Facts
+			}
+			r.Remarks = append(r.Remarks, x)
 		}
 	}
 	for _, s := range r.unaccepted {
@@ -66,46 +82,15 @@ func (r Report) Published() *Report {
 	return &r
 }
 
-// readNotes undoes Published for a shard and its other failures. The notes of earlier releases get no code.
+// readNotes undoes Published for a shard and its other failures.
 func (r *Report) readNotes() {
 	for _, own := range append([]*Report{r}, r.Others...) {
-		own.Notes = xslices.Map(own.NoteTexts, func(text string) verdict.Note {
-			if x := xslices.Find(own.Remarks, func(x *Remark) bool { return x.Level == NoteLevel && x.Text == text }); x != nil {
-				return x.Note
-			}
-			return verdict.Note{Text: text, Verbose: slices.Contains(r.Part.Values.MinorNotes, text)}
-		})
+		own.Notes = xslices.Map(xslices.Filter(own.Remarks, func(x Remark) bool { return x.Level == NoteLevel }), func(x Remark) verdict.Note { return x.Note })
 	}
 }
 
 func noteTexts(notes []verdict.Note) []string {
 	return xslices.Map(notes, func(n verdict.Note) string { return n.Text })
-}
-
-// printRemarks prints what limits the verdict or casts doubt on it, the most important first.
-func (r *Report) printRemarks(p *printer, isShort bool) {
-	r.printWarnings(p, isShort)
-	p.prose(string(GapLevel), r.Shortfalls...)
-	p.prose("skipped", r.skippedGiven()...)
-	r.printMemory(p)
-	p.prose("not compared", r.LeftOut...)
-	r.printNotes(p, isShort)
-	if r.Verdict == Pass || r.RealTime {
-		p.prose("assumed", xslices.Filter(r.Assumptions, func(text string) bool { return !slices.Contains(r.quiet, text) })...)
-	}
-}
-
-func (r *Report) printNotes(p *printer, isShort bool) {
-	p.prose(string(NoteLevel), noteTexts(xslices.Filter(r.Notes, func(n verdict.Note) bool { return !isShort || !n.Verbose }))...)
-}
-
-// RemarksText returns the lines of fullText with the warnings, the given faults that were skipped, and the notes.
-func (r *Report) RemarksText() string {
-	p := &printer{columns: r.columns}
-	r.printWarnings(p, false)
-	p.prose("skipped", r.skippedGiven()...)
-	r.printNotes(p, false)
-	return p.String()
 }
 
 func (r *Report) skippedGiven() (list []string) {

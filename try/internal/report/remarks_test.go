@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"trial/internal/program"
+	"trial/internal/report"
 	"trial/internal/service"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
-	"trial/internal/service/search"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/try/internal/ruling"
@@ -34,9 +34,9 @@ func warned(harms ...promise.Harm) *Report {
 func TestAShortWarningSaysWhoseBugItIsAndWhereToLook(t *testing.T) {
 	r := warned(promise.Standstill)
 	r.Situations[3].Why = "headline [a known bug of librdkafka]"
-	r.causes = map[string]cause{"w0": {WarningCause: search.WarningCause{Known: "a known bug of librdkafka"}, Why: "it never fetches"}}
+	r.causes = map[string]cause{"w0": {Cause: report.Cause{Known: "a known bug of librdkafka"}, Why: "it never fetches"}}
 	r.InCode = []Finding{{Situation: "other", Places: []Place{{File: "b.py", Line: 2}}}, {Situation: "w0", Places: []Place{{File: "a.py", Line: 7, Source: "poll()"}}}}
-	match(t, r.Text(), `\nwarning:  a known bug of librdkafka: w0: headline\n  cause: it never fetches\n  at: a.py:7: poll\(\)\n  Replay: long command\n`)
+	match(t, r.Text(), `\nwarning:  a known bug of librdkafka: w0: headline\n  cause: it never fetches\n  at: a.py:7: poll\(\)\n  replay: long command\n`)
 }
 
 func TestAPassKeepsItsExitsForVerboseAndJSON(t *testing.T) {
@@ -44,7 +44,7 @@ func TestAPassKeepsItsExitsForVerboseAndJSON(t *testing.T) {
 	r.Promises, r.Compared = []string{"same-result"}, []string{"table db.stock"}
 	r.noteExits(exits.Tally{{Service: "app", Cause: exits.Cause{Error: "KeyError"}, Times: 2}})
 	match(t, r.Text(), `^PASS: same-result: [^\n]*table db.stock is the same with and without faults\nresult: [^\n]*\n$`)
-	match(t, r.fullText(), "note: .*KeyError")
+	match(t, r.text(true), "note: .*KeyError")
 	match(t, fmt.Sprint(r.Published().Remarks), "KeyError")
 }
 
@@ -52,17 +52,17 @@ func TestTheMostHarmfulWarningComesFirst(t *testing.T) {
 	r := warned(promise.Restarts, promise.WrongEffect, promise.OddLoss)
 	want := `PASS: once
 warning:  w1: headline
-  Replay: long command
+  replay: long command
 warning:  w2: headline
-  Replay: long command
+  replay: long command
 warning:  w0: headline
-  Replay: long command
+  replay: long command
 result:   PASS; 1 of 5 fault scenarios passed (3 gave a warning, 1 could check no guarantee), 3 warnings, 0 records checked, took 41s
 `
 	if r.Text() != want {
 		t.Errorf("got\n%swant\n%s", r.Text(), want)
 	}
-	match(t, r.fullText(), `(?s)w1: headline\n  story\n[^\n]*long command.*w2.*w0.*assumed:.*\nresult: [^\n]*\n$`)
+	match(t, r.text(true), `(?s)w1: headline\n  story\n[^\n]*long command.*w2.*w0.*assumed:.*\nresult: [^\n]*\n$`)
 	match(t, fmt.Sprint(r.overview("").Doc().Stories[1]), `w1.*headline.*story.*long command`)
 }
 
@@ -75,7 +75,7 @@ func TestEachFindingHasItsOwnLine(t *testing.T) {
 	}
 	for i := range many {
 		match(t, r.Text(), fmt.Sprintf(`(?s)\nwarning: [^\n]*w%d: headline\n.*gap: +hole %[1]d\n.*: column %[1]d\n.*note: +advice %[1]d\n`, i))
-		match(t, r.fullText(), fmt.Sprintf(`\nnote: +detail %d\n`, i))
+		match(t, r.text(true), fmt.Sprintf(`\nnote: +detail %d\n`, i))
 	}
 	if strings.Contains(r.Text(), "detail") {
 		t.Errorf("a short report has a note that the user cannot act on:\n%s", r.Text())
@@ -84,19 +84,18 @@ func TestEachFindingHasItsOwnLine(t *testing.T) {
 
 func TestWarningsWithOneCauseShareALine(t *testing.T) {
 	r := warned(promise.Restarts, promise.Restarts, promise.Restarts, promise.Restarts)
-	at := func(line string) cause { return cause{WarningCause: search.WarningCause{Service: "app", Raised: line}} }
+	at := func(line string) cause { return cause{Cause: report.Cause{Service: "app", Raised: line}} }
 	r.causes = map[string]cause{"w0": at("a.py:12"), "w1": at("a.py:12"), "w2": at("a.py:13")}
 	for _, w := range []exits.Warning{{Kind: exits.Crash, Service: "app", Line: "a.py:13"}, {Kind: exits.NeedlessExit, Service: "app", Subject: "timeout"},
 		{Kind: exits.NeedlessExit, Service: "app", Subject: "no leader"}, {Kind: exits.NeedlessExit, Service: "other"}} {
 		w.Headline = "headline"
-		r.addRepair(w)
-		r.Warnings = append(r.Warnings, w.Text("", "again"))
+		r.addRepairs([]exits.Warning{w})
 	}
 	groups := xslices.Map(r.Published().Remarks, func(x Remark) int { return x.Group })
 	if want := []int{1, 1, 2, 2, 3, 4, 4, 5}; !slices.Equal(groups, want) {
 		t.Errorf("groups %v, want %v", groups, want)
 	}
-	if short, full := strings.Count(r.Text(), "\nwarning:"), strings.Count(r.fullText(), "\nwarning:"); short != 5 || full != 8 {
+	if short, full := strings.Count(r.Text(), "\nwarning:"), strings.Count(r.text(true), "\nwarning:"); short != 5 || full != 8 {
 		t.Errorf("%d lines, and %d with -v:\n%s", short, full, r.Text())
 	}
 }
@@ -144,7 +143,7 @@ func TestUninstrumentedCodeHasOneNoteInPassesAndFailures(t *testing.T) {
 
 func TestAPassClaimsOnlyWhatWasTried(t *testing.T) {
 	r := warned()
-	r.BudgetEnded, r.Untried, r.Accepted = true, 56, []Accepted{{Passed: true}}
+	r.BudgetEnded, r.Untried, r.Accepted = true, 56, []report.Accepted{{Passed: true}}
 	match(t, r.Text(), `accepted: .*did not occur, even in the scenario`)
 	match(t, r.Text(), `result: .*, 56 scenarios skipped for lack of time, 0 records`)
 }
@@ -152,7 +151,7 @@ func TestAPassClaimsOnlyWhatWasTried(t *testing.T) {
 func TestEachAcceptedMistakeHasALineWithItsPlace(t *testing.T) {
 	r := warned()
 	for range 8 {
-		r.Accepted = append(r.Accepted, Accepted{Mistake: "a loss", Place: "charge in pay.py", Reason: "later", Runs: 1})
+		r.Accepted = append(r.Accepted, report.Accepted{Sentence: "a loss", Place: "charge in pay.py", Reason: "later", Runs: 1})
 	}
 	match(t, r.Text(), `(accepted: a loss at charge in pay.py .seen in 1 run.; reason: later\n){8}`)
 }

@@ -2,6 +2,7 @@ package report
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -133,10 +134,9 @@ type Report struct {
 	// Exits counts, for a pass, the ends of programs that no fault has caused.
 	Exits exits.Tally `json:"exits,omitempty"`
 
-	// Warnings are about records in wrong places, crashes, and stops that hang. Those of advisory situations are in Situations.
-	Warnings []string       `json:"warnings,omitempty"`
-	Notes    []verdict.Note `json:"-"`
-	// Published sets these two. Remarks has each warning, coverage gap and note with its code.
+	Notes []verdict.Note `json:"-"`
+	// Published sets these three. Remarks has each warning, coverage gap and note with its code.
+	Warnings    []string `json:"warnings,omitempty"` // of runs that passed; those of advisory scenarios are in Situations
 	NoteTexts   []string `json:"notes,omitempty"`
 	Remarks     []Remark `json:"remarks,omitempty"`
 	Assumptions []string `json:"assumptions"`
@@ -163,7 +163,6 @@ type Report struct {
 	causes               map[string]cause // of the warnings in Situations, by their names
 	columns              int              // see ForTerminal
 	repairs              exits.Told
-	ofRepairs            []int // their indexes in Warnings
 	lcov                 []byte
 	lines                map[string]program.FileCoverage
 	replay               *Line          // the value of Replay
@@ -179,7 +178,7 @@ type Options struct {
 	RealTime bool
 	// NoShortcuts gives each wait its exact length; see program.NoShortcuts.
 	NoShortcuts bool
-	// Verbose makes Text return fullText.
+	// Verbose makes Text print all details and commands.
 	Verbose bool
 	// Artifacts is the folder for the files of a run that fails or is interrupted; "" for none.
 	Artifacts string
@@ -281,12 +280,10 @@ func (r *Report) Add(o *Run) {
 	r.acceptedRounds += min(o.AcceptedRounds, r.passedOf(o))
 	r.Cover(o)
 	r.noteRun(o, overview.Failed)
-	r.addStandstill(o)
-	if len(r.Warnings) == len(r.repairs) { // the first run that has any is enough
-		for _, text := range o.Effects.Misplaced {
-			r.warnOfPassed(o, text+"\n  "+exits.ReplayLabel+r.options.Line.Of(o).Text(r.spec), 0, nil)
-		}
+	if o.Verdict() == Pass && o.Effects.Standstill.Longest > 0 {
+		r.Standstill.Add(cmp.Or(o.Summary().Situation, o.FaultsText()), o.Effects.Standstill)
 	}
+	r.warnOfPassed(o, xslices.Map(o.Effects.Misplaced, search.Misplaced)...)
 	if o.Jumps {
 		r.assumeQuietly(clockJumps)
 	}
@@ -352,7 +349,7 @@ func (r *Report) Conclude(o *Run) error {
 	if r.Verdict != Pass {
 		r.describeEnd(o)
 	}
-	if o.Failed() || o.Interrupted && len(o.Output) > 0 || r.Verdict == Pass && (r.options.KeepOutput || r.Map != nil || r.Code != nil || len(r.Warnings)+len(r.Undone) > 0) {
+	if o.Failed() || o.Interrupted && len(o.Output) > 0 || r.Verdict == Pass && (r.options.KeepOutput || r.Map != nil || r.Code != nil || len(r.repairs)+len(r.Undone) > 0) {
 		r.writeArtifacts(o)
 		r.saved = r.replay != nil && r.replay.isSaved(r.spec)
 		r.addLook(o)
@@ -371,7 +368,7 @@ func (r *Report) hideSecrets() {
 		p.Digest, r.Page = nil, nil
 		defer func() { p.Digest, r.Page = sums, page }()
 	}
-	verdict, replay, shell, debug, confirm, artifacts := r.Verdict, r.Replay, r.Look, r.Debug, r.Confirm, r.Artifacts
+	verdict, artifacts := r.Verdict, r.Artifacts
 	r.Artifacts = nil
 	data, _ := json.Marshal(r)
 	if safe := r.spec.Redaction.JSON(data); !bytes.Equal(safe, data) {
@@ -380,5 +377,13 @@ func (r *Report) hideSecrets() {
 	for i, n := range r.Notes {
 		r.Notes[i].Text = r.spec.Hide(n.Text)
 	}
-	r.Verdict, r.Replay, r.Look, r.Debug, r.Confirm, r.Artifacts = verdict, replay, shell, debug, confirm, artifacts
+	r.Verdict, r.Artifacts = verdict, artifacts
+	r.spellCommands()
+}
+
+// hidden returns a copy of a value without secrets.
+func hidden[T any](s *spec.Spec, value T) (safe T) {
+	data, _ := json.Marshal(value) // it has only strings and numbers
+	_ = json.Unmarshal(s.Redaction.JSON(data), &safe)
+	return safe
 }

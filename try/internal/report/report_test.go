@@ -79,7 +79,7 @@ func concluded(t *testing.T, made *Report, runs ...Run) (rep *Report, problems s
 	if err := errors.Join(err, json.Unmarshal(data, &rep)); err != nil {
 		t.Fatal(err)
 	}
-	rep.quiet = made.quiet // a shard has it in Part
+	rep.quiet, rep.repairs = made.quiet, made.repairs // a shard has them in Part
 	rep.Look, rep.Debug, rep.Confirm = made.shortest(made.look, made.Look), made.shortest(made.debug, made.Debug), made.shortest(made.confirm, made.Confirm)
 	rep.Notes = xslices.Map(xslices.Filter(rep.Remarks, func(x Remark) bool { return x.Level == NoteLevel }), func(x Remark) verdict.Note { return x.Note })
 	counts := map[string]int{}
@@ -89,8 +89,8 @@ func concluded(t *testing.T, made *Report, runs ...Run) (rep *Report, problems s
 			problems += p.XMLName.Local + ": " + p.Message + "\n"
 		}
 	}
-	if s := j.Suite; s.Tests != len(s.Cases) || s.Failures != counts["failure"] || s.Errors != counts["error"] || s.Skipped != counts["skipped"] || s.Out != escape.Text(rep.fullText()) {
-		t.Errorf("the JUnit file contradicts itself or the report:\n%s%s", &file, cmp.Diff(s.Out, rep.fullText()))
+	if s := j.Suite; s.Tests != len(s.Cases) || s.Failures != counts["failure"] || s.Errors != counts["error"] || s.Skipped != counts["skipped"] || s.Out != escape.Text(rep.text(true)) {
+		t.Errorf("the JUnit file contradicts itself or the report:\n%s%s", &file, cmp.Diff(s.Out, rep.text(true)))
 	}
 	rep.Look, rep.Debug, rep.Confirm = made.Look, made.Debug, made.Confirm
 	return rep, problems
@@ -149,7 +149,7 @@ func TestEachEndOfARunHasItsVerdict(t *testing.T) {
 		made, run := sketch(t, "all"), ended(c.o)
 		run.Output, run.Schedule = output, made.spec.Setting(false).Draw(1, 2)
 		rep, problems := concluded(t, made, run)
-		match(t, rep.fullText(), c.text)
+		match(t, rep.text(true), c.text)
 		match(t, problems, c.junit)
 		blames := rep.Promise != "" || strings.Contains(rep.Text(), "FAIL") || strings.Contains(problems, "failure:")
 		if rep.Verdict != c.verdict || blames != (c.verdict == Fail || c.verdict == Broken) || (rep.Replay != "") != c.o.Failed() {
@@ -187,7 +187,7 @@ func TestGeneratedFaultsAreCounted(t *testing.T) {
 	second := first
 	first.Skipped = []world.SkippedFault{{Seed: 1, Why: "down"}}
 	rep, problems := concluded(t, sketch(t, "all"), first, second)
-	match(t, rep.fullText(), "no-crash-loop\nnote: +of 4 generated faults, 1 .*seed 1.*down")
+	match(t, rep.text(true), "no-crash-loop\nnote: +of 4 generated faults, 1 .*seed 1.*down")
 	match(t, problems, "^$")
 	first.Skipped = slices.Repeat(first.Skipped, 2)
 	rep, _ = concluded(t, sketch(t, "all"), first)
@@ -211,7 +211,7 @@ func TestAPassSaysHowMuchOfALoadWasSent(t *testing.T) {
 	if want := []LoadFile{{"a.jsonl", 500, 300, 120}}; !slices.Equal(rep.LoadFiles, want) {
 		t.Errorf("%v, want %v", rep.LoadFiles, want)
 	}
-	match(t, rep.fullText(), "first 120 ")
+	match(t, rep.text(true), "first 120 ")
 	match(t, problems, "skipped: only the first 300 of the 500")
 
 	rep, problems = concluded(t, withFile(), sent(700, 700))
@@ -223,7 +223,7 @@ func TestAPassSaysHowMuchOfALoadWasSent(t *testing.T) {
 	refused.Load.Records, refused.Load.Refused, refused.Load.Refusal = 500, 2, "status 400"
 	refused.Load.RefusedBy = []string{"api"}
 	rep, _ = concluded(t, withFile(), refused)
-	match(t, rep.fullText(), `500 records \(2 not accepted\)`, "gap: +2 of 500 .*status 400")
+	match(t, rep.text(true), `500 records \(2 not accepted\)`, "gap: +2 of 500 .*status 400")
 	wantGap(t, rep, "input-rejected", "load of api, refused without faults")
 }
 
@@ -277,9 +277,9 @@ func TestAReportSaysWhichSituationsOccurred(t *testing.T) {
 		{Family: service.OddInput, Name: "tombstone", Result: service.Failed, Replay: "simrun try"},
 		{Family: service.Load, Name: "last", Result: service.NotTried},
 	}}
-	match(t, rep.fullText(), `(?s)service: +app reads orders\ncovered: +1 of 3 .*\(replica-ends 1 of 1, pairs 0 of 1, odd-input 0 of 1\); 1 gave a warning; 1 did not happen as planned\n`+
+	match(t, rep.text(true), `(?s)service: +app reads orders\ncovered: +1 of 3 .*\(replica-ends 1 of 1, pairs 0 of 1, odd-input 0 of 1\); 1 gave a warning; 1 did not happen as planned\n`+
 		`never reached: second, because no moment\nnot tried: 1 more`)
-	match(t, rep.fullText(), "warning: +after one tombstone")
+	match(t, rep.text(true), "warning: +after one tombstone")
 	var file strings.Builder
 	if err := rep.WriteJUnit(&file, 0); err != nil {
 		t.Fatal(err)
@@ -306,7 +306,7 @@ func TestAPassWithoutASituationThatOccurredIsIncomplete(t *testing.T) {
 
 func TestAPassNamesWhatTheDescriptionLacks(t *testing.T) {
 	rep, _ := concluded(t, sketch(t, "none"), Run{})
-	match(t, rep.fullText(), `\nnot configured: an earlier release \(previous:\), probes [^\n]*mem_limit:[^\n]*keys:[^\n]*schema:\)\n`)
+	match(t, rep.text(true), `\nnot configured: an earlier release \(previous:\), probes [^\n]*mem_limit:[^\n]*keys:[^\n]*schema:\)\n`)
 	made := sketch(t, "none")
 	made.spec.Service("app").MemoryLimit, made.spec.Loads[0].Keys = 1<<30, 3
 	rep, _ = concluded(t, made, Run{})

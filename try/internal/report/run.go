@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"trial/internal/phrase"
 	"trial/internal/service"
@@ -137,4 +138,17 @@ func (o *Run) notes() []verdict.Note {
 
 func (o *Run) strayNotes() []verdict.Note {
 	return verdict.Note{Code: "unmatched-outputs"}.Each(o.Effects.StrayNotes...)
+}
+
+func (s Summary) String() string {
+	records := phrase.Count(s.Records, "record")
+	if s.NotAccepted > 0 {
+		records += fmt.Sprintf(" (%d not accepted)", s.NotAccepted)
+	}
+	text := fmt.Sprintf("seed %d: %s, %s, %s, %v", s.Seed, phrase.Count(s.Rounds, "round"), phrase.Count(s.Faults, "fault"), records,
+		(time.Duration(s.VirtualMs) * time.Millisecond).Round(time.Second))
+	if s.Hash != "" {
+		text += " of virtual time, hash " + s.Hash
+	}
+	return text
 }

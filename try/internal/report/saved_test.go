@@ -28,7 +28,7 @@ func TestASavedRunHasNoSecret(t *testing.T) {
 	for _, line := range lines {
 		r := failedWith(t, Options{Line: line, Artifacts: t.TempDir()})
 		text, err := os.ReadFile(r.Artifacts["run"])
-		if err != nil || !r.saved || strings.Contains(string(text), "sesame") || strings.Contains(r.fullText(), "of-the-shell") {
+		if err != nil || !r.saved || strings.Contains(string(text), "sesame") || strings.Contains(r.text(true), "of-the-shell") {
 			t.Errorf("%v: %v, saved %v\n%s", line, err, r.saved, text)
 		}
 	}
@@ -37,12 +37,12 @@ func TestASavedRunHasNoSecret(t *testing.T) {
 func TestAShortCommandHasWhatItsSavedRunLacks(t *testing.T) {
 	line := Line{Command: "simrun try", Flags: []Flag{{Name: "in", Value: "orders"}, {"env", "DB=shop-7", Variable}}, Args: strings.Fields("-- java -cp target/* Billing")}
 	first := failedWith(t, Options{Line: line, Artifacts: t.TempDir()})
-	match(t, first.fullText(), `\nlook: +simrun try --at end --on app-1 --shell --recorded \S+\n`)
-	match(t, first.ForTerminal(0).fullText(), `--shell --env '?DB=shop-7'? --recorded \S+\n`)
+	match(t, first.text(true), `\nlook: +simrun try --at end --on app-1 --shell --recorded \S+\n`)
+	match(t, first.ForTerminal(0).text(true), `--shell --env '?DB=shop-7'? --recorded \S+\n`)
 
 	line.Args = slices.Concat(line.Args, []string{"--token", "x"})
-	match(t, failedWith(t, Options{Line: line, Artifacts: t.TempDir()}).fullText(), `--shell --recorded \S+ -- java .* --token x\n`)
+	match(t, failedWith(t, Options{Line: line, Artifacts: t.TempDir()}).text(true), `--shell --recorded \S+ -- java .* --token x\n`)
 	for _, ofAnotherRun := range []string{"", first.Artifacts["run"]} {
-		match(t, failedWith(t, Options{Line: line, Recorded: ofAnotherRun}).fullText(), `\nlook: +simrun try --at end --on app-1 --shell --in orders .*-- java .* --token x\n`)
+		match(t, failedWith(t, Options{Line: line, Recorded: ofAnotherRun}).text(true), `\nlook: +simrun try --at end --on app-1 --shell --in orders .*-- java .* --token x\n`)
 	}
 }

@@ -37,8 +37,8 @@ func (r *Report) readAccount() {
 		r.unaccepted = append(r.unaccepted, verdict.Shortfall{Code: s.Code, Subject: r.hide(s.Subject), Text: r.hide(s.Text)})
 	}
 	for i, a := range r.Accepted {
-		if a.Shortfall != "" {
-			others := xslices.Filter(r.unaccepted, func(s verdict.Shortfall) bool { return s.Subject != a.Shortfall })
+		if a.Gap != "" {
+			others := xslices.Filter(r.unaccepted, func(s verdict.Shortfall) bool { return s.Subject != a.Gap })
 			r.Accepted[i].Runs, r.unaccepted = len(r.unaccepted)-len(others), others
 		}
 	}

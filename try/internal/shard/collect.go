@@ -80,13 +80,14 @@ func (c *Collection) Take(file, line string) bool {
 		c.expected = slices.DeleteFunc(c.expected, func(x source) bool { return x == source{file: file, Shard: s} })
 		findArtifacts(r, file)
 	}
+	r.Upgrade()
 	c.add(r)
 	return true
 }
 
 // add puts a report into the first group from which it does not differ.
 func (c *Collection) add(r *report.Report) {
-	compared, _ := json.Marshal([]any{r.Part.Digest, r.Part.Checksum, r.Part.Trial, r.Part.Of}) // they have come from JSON
+	compared, _ := json.Marshal([]any{r.Part.Digest, r.Part.Trial, r.Part.Of}) // they have come from JSON
 	key := sha256.Sum256(compared)
 	i, isKnown := c.places[key]
 	if !isKnown {
@@ -128,7 +129,7 @@ func (g group) chosen() (reports group, missing []string) {
 }
 
 func badness(r *report.Report) int {
-	signs := []bool{r.Part.Strict, len(r.Shortfalls) > 0, r.Strict, len(r.UndoneOfPart()) > 0, !r.HasPassedRuns(), r.Facts().Failed}
+	signs := []bool{r.Part.Strict, len(r.Shortfalls) > 0, r.Strict, len(r.Undone) > 0, !r.HasPassedRuns(), r.Facts().Failed}
 	for i, shows := range slices.Backward(signs) {
 		if shows {
 			return i + 1
@@ -153,8 +154,6 @@ type Trial struct {
 	Differences []string `json:"differences,omitempty"`
 	// BudgetEnded are the shards that have not tried all their situations.
 	BudgetEnded []string `json:"budgetEnded,omitempty"`
-	// WithMistakes has the folders with mistakes to accept. Only older shards need their own, because their reports lack the entries.
-	WithMistakes []string `json:"-"`
 	*report.Report
 }
 
@@ -245,16 +244,11 @@ func (t *Trial) differ(a, b group) string {
 }
 
 func (t *Trial) merge(reports group, problems []string, verbose bool) {
-	for _, r := range xslices.Filter(reports, func(r *report.Report) bool {
-		return len(r.Offers) > 0 && r.Part.Folder != "" && r.Part.Values.Offers == ""
-	}) {
-		t.WithMistakes = xslices.AppendNew(t.WithMistakes, r.Part.Folder)
-	}
 	t.BudgetEnded = group(xslices.Filter(reports, func(r *report.Report) bool { return r.BudgetEnded })).names()
 	t.Report = report.Merge(reports, problems, verbose)
 	t.Verdict = VerdictOf(*t)
 	if t.Verdict != report.Pass {
-		t.Failed = group(xslices.Filter(reports, func(r *report.Report) bool { return r.Verdict != report.Pass || len(r.UndoneOfPart()) > 0 })).names()
+		t.Failed = group(xslices.Filter(reports, func(r *report.Report) bool { return r.Verdict != report.Pass || len(r.Undone) > 0 })).names()
 	}
 }
 

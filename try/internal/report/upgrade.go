@@ -1,0 +1,87 @@
+package report
+
+import (
+	"cmp"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"trial/internal/service/baseline"
+	"trial/internal/service/coverage"
+	"trial/internal/service/digest"
+	"trial/internal/service/exits"
+	"trial/internal/service/search"
+	"trial/internal/verdict"
+	"trial/internal/xslices"
+)
+
+// Upgrade converts the report of a shard that an earlier release wrote. No other code knows of their formats.
+func (r *Report) Upgrade() {
+	p, v := r.Part, &r.Part.Values
+	if p.Digest == nil {
+		p.Digest = &digest.Digest{Given: map[string]digest.Sum{VersionOfTrial: digest.SumOf(""), "their flags, files or situations": digest.SumOf(p.Checksum)}}
+		for i, l := range r.LoadFiles {
+			r.LoadFiles[i].InRounds = l.Lines
+		}
+	}
+	v.MinorNotes = append(v.MinorNotes, v.Settings)
+	if v.Offers == "" && p.Folder != "" {
+		offers, _ := os.ReadFile(baseline.FileOfAll(p.Folder, p.Shard)) // without it, the shard's own commands stay
+		v.Offers = string(offers)
+	}
+	r.upgradeGaps()
+	r.upgradeWarnings()
+	for i, a := range r.Accepted {
+		r.Accepted[i].Sentence = cmp.Or(a.Sentence, a.Mistake)
+	}
+	for _, own := range append([]*Report{r}, r.Others...) {
+		if own.FaultSentences == nil {
+			own.FaultSentences = own.Faults
+		}
+		if own.Remarks == nil {
+			own.Remarks = xslices.Map(own.NoteTexts, func(text string) Remark {
+				return Remark{Level: NoteLevel, Note: verdict.Note{Text: text, Verbose: slices.Contains(v.MinorNotes, text)}}
+			})
+		}
+	}
+}
+
+// formerlyUndone matches the gaps that are undone work now. They would otherwise merge into a pass.
+var formerlyUndone = regexp.MustCompile(`^the (time )?budget has ended |^the trial was interrupted before |, because the trial has ended before$`)
+
+// formerlyDerived matches the former wording of what Merge derives from the values of all shards. Another shard may close such a gap.
+var formerlyDerived = regexp.MustCompile(`was broken in each round that checked it$|^each round had an exception of | rounds, and suspended in \d+$|` +
+	`^no result with faults was compared|had nothing to check|unknown outcome may have changed$|, because of unless$|meet no faults, unless the rate is higher$`)
+
+// upgradeGaps gives values to the gaps that are only sentences.
+func (r *Report) upgradeGaps() {
+	v := &r.Part.Values
+	r.Undone = append(r.Undone, xslices.Filter(r.Shortfalls, formerlyUndone.MatchString)...)
+	r.LeftOut, r.Assumptions = slices.DeleteFunc(r.LeftOut, formerlyDerived.MatchString), slices.DeleteFunc(r.Assumptions, formerlyDerived.MatchString)
+	known := slices.Concat(coverage.Texts(v.Gaps), xslices.Map(r.LoadFiles, LoadFile.shortfall))
+	for _, p := range r.Account {
+		known = append(known, p.Shortfall(r.RoundsPassed))
+	}
+	for _, text := range r.Shortfalls {
+		if !slices.Contains(known, text) && !formerlyDerived.MatchString(text) {
+			v.Gaps = append(v.Gaps, verdict.Shortfall{Text: text})
+		}
+	}
+}
+
+// upgradeWarnings takes what the values of warnings lack from their texts.
+func (r *Report) upgradeWarnings() {
+	all := map[int]exits.Warning{}
+	for i, text := range r.Warnings {
+		text, replay, _ := strings.Cut(text, "\n  "+replayLabel)
+		w, hasValue := r.Part.Values.Repairs[i]
+		if !hasValue {
+			w = search.Misplaced(text)
+			w.Subject = w.Headline // it may be of any kind, so it must hide no other one
+		}
+		w.Replay = replay
+		all[i] = w
+	}
+	r.Part.Values.Repairs = all
+}
