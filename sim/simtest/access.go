@@ -2,7 +2,6 @@ package simtest
 
 import (
 	"crypto/tls"
-	"strings"
 
 	"trial/sim/cluster"
 	"trial/sim/cluster/scripted"
@@ -20,7 +19,7 @@ type User = cluster.User
 // user is "trial".
 func (c *Cluster) RunAs(user string, clients ...string) {
 	defer c.own()()
-	c.script.call(c, "RunAs %s %v", user, clients)
+	c.call("RunAs %s %v", user, clients)
 	c.must(c.stage.RunAs(user, clients...))
 }
 
@@ -56,7 +55,7 @@ func (c *Cluster) RemoveQuota(quota string) error {
 }
 
 func (c *Cluster) change(method, text string, do func(*scripted.Admin, string) *scripted.Asked) error {
-	c.script.call(c, "%s %s", method, text)
+	c.call("%s %s", method, text)
 	return c.ask(func(a *scripted.Admin) *scripted.Asked { return do(a, text) })
 }
 
@@ -76,16 +75,6 @@ func (c *Cluster) restrictions() (text string) {
 	defer c.own()()
 	for _, r := range c.stage.Restricted() {
 		text += "; " + r.String()
-	}
-	return text
-}
-
-// access lists the same clients in the report of a failure, unless its message has them.
-func (o *outcome) access() (text string) {
-	for _, r := range o.result.Restricted {
-		if !strings.Contains(o.fails[0].text, r.String()) {
-			text += "access: " + r.String() + "\n"
-		}
 	}
 	return text
 }

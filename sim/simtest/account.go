@@ -9,31 +9,6 @@ import (
 	"trial/internal/xslices"
 )
 
-// claim is a part of a test that should check or do something, with what it has done in one run.
-type claim struct {
-	Kind    claimKind
-	Name    coverage.Name
-	Status  coverage.Status
-	Why     string // why nothing was checked, and how to correct the test
-	Records coverage.Records
-}
-
-type claimKind int
-
-const (
-	ofPromise claimKind = iota
-	ofTraffic           // that the run has records
-	ofFault             // that the trigger of a written fault comes
-)
-
-// claimOf returns a claim that counts no records.
-func claimOf(kind claimKind, name string, held bool, why string) claim {
-	if held {
-		return claim{Kind: kind, Name: coverage.Name(name), Status: coverage.Checked}
-	}
-	return claim{Kind: kind, Name: coverage.Name(name), Status: coverage.Empty, Why: why}
-}
-
 // book notes a claim. A loop can make one several times; then it holds if it has held once.
 func (c *Cluster) book(x claim) {
 	c.mu.Lock()
@@ -81,28 +56,4 @@ func (c *Cluster) bookPromise(b *promise.Check, excused promise.Records) {
 		why := b.Title + " checked nothing, because no record was acknowledged. If that is expected, set Config.Idle"
 		c.book(claimOf(ofPromise, name, false, why+b.Explain(c.saw, nil).Details()))
 	}
-}
-
-// ruling returns the claims of a run that has passed. round is 0 without faults.
-func ruling(claims []claim, round int) (v coverage.Ruling[*failure]) {
-	for _, x := range claims {
-		v.Account = append(v.Account, coverage.Round{Promise: x.Name, Number: round, Status: x.Status, Why: x.Why, Records: x.Records})
-	}
-	return v
-}
-
-// unchecked says why a run has checked none of its promises, or "".
-func (o *outcome) unchecked() string {
-	promises := xslices.Filter(o.Claims, func(x claim) bool { return x.Kind == ofPromise })
-	if len(promises) == 0 { // the function has checks of its own
-		return ""
-	}
-	return ruling(promises, 1).Unchecked()
-}
-
-// lacksRecords reports whether the run, or one of its promises, has had no record.
-func (o *outcome) lacksRecords() bool {
-	return slices.ContainsFunc(o.Claims, func(x claim) bool {
-		return x.Kind != ofFault && !x.Status.Held() && x.Records == coverage.Records{}
-	})
 }

@@ -134,21 +134,21 @@ func (e *aimer) next() (in input, ok bool) {
 		in.attempt = *k.base
 		in.plan.Faults = slices.Concat(in.plan.Faults, k.draw(e.random)).Sorted()
 	}
-	in.aims, in.recordsSteps = false, true
+	in.aims, in.RecordsSteps = false, true
 	return in, true
 }
 
 // addRepeat takes the result of next.
 func (e *aimer) addRepeat(in input, o *outcome) {
 	e.runs, e.credit = e.runs+1, e.credit-max(o.result.Events, e.seedEvents/10) // a skipped run has no result
-	if o.key() == "" && in.recordsSteps {
+	if o.key() == "" && in.RecordsSteps {
 		e.add(in.attempt, e.latest, o.aims)
 	}
 }
 
 // mayAim reports whether the random faults of a plan may be replaced by aimed ones.
 func (r *runner) mayAim(a attempt) bool {
-	return !r.live && r.cfg.Faults != NoFaults && r.cfg.scenarios == nil && !r.cfg.realBrokers() && r.cfg.keepsDrawnFaults(a.plan)
+	return !r.cfg.live && r.cfg.Faults != noFaults && r.cfg.scenarios == nil && !r.cfg.realBrokers() && r.cfg.keepsDrawnFaults(a.plan)
 }
 
 // aimAfter implements search.Plan.Then. It makes the repeats that a seed has paid for, and returns the first one that fails.
@@ -161,14 +161,14 @@ func (x *executor) aimAfter(passed *search.Outcome) (failed search.Attempt, ok b
 			break
 		}
 		a := x.inputFor(in.planned()).attempt
-		a.screened, a.hasty = !x.cfg.testsBrokers(), x.mayScreen()
-		a.skipsFinalChecks = a.screened && !slices.ContainsFunc(a.plan.Faults, func(f faults.Fault) bool { return !service.HitsService(f) })
+		a.Screened, a.Hasty = !x.cfg.testsBrokers(), x.mayScreen()
+		a.SkipsFinalChecks = a.Screened && !slices.ContainsFunc(a.plan.Faults, func(f faults.Fault) bool { return !service.HitsService(f) })
 		o := x.repeat(a, "")
 		if x.aimer.addRepeat(in, &o); o.key() != "" {
-			in.recordsSteps = false
+			in.RecordsSteps = false
 			return in.planned(), true
 		}
-		if len(a.plan.Faults)+len(o.Repaired.Exits)+len(o.Repaired.Outputs)+len(o.Met.Accepted) == 0 && !o.skipped {
+		if len(a.plan.Faults)+len(o.Repaired.Exits)+len(o.Repaired.Outputs)+len(o.Met.Accepted) == 0 && !o.Skipped {
 			x.passedWithoutFaults = true
 		}
 	}

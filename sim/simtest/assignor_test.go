@@ -30,7 +30,7 @@ func assignEvenly(members []client.Subscriber, partitions []client.TopicPartitio
 func failsLike(t *testing.T, cfg Config, pattern string, fn func(*Cluster)) {
 	t.Helper()
 	_, _, o := try(t, cfg, func(c *Cluster) error { fn(c); return nil })
-	if len(o.fails) != 1 || !regexp.MustCompile(pattern).MatchString(o.fails[0].text) || time.Duration(o.fails[0].at) > 30*time.Second {
+	if len(o.fails) != 1 || !regexp.MustCompile(pattern).MatchString(o.fails[0].Text) || time.Duration(o.fails[0].At) > 30*time.Second {
 		t.Errorf("the failures are %v, want soon %s", o.fails, pattern)
 	}
 }
@@ -77,7 +77,7 @@ func TestTheStoryBlamesTheAssignorOfAService(t *testing.T) {
 		c.RunFor(time.Minute)
 		return nil
 	})
-	if o := r.runWith(a, nil, artifacts{Story: true}, ""); !regexp.MustCompile(`fix: .*assignor`).MatchString(o.story) {
+	if o := r.traced(t, a, artifacts{Story: true}); !regexp.MustCompile(`fix: .*assignor`).MatchString(o.story) {
 		t.Errorf("%v\n%s", o.fails, o.story)
 	}
 }

@@ -108,7 +108,7 @@ func (c *Cluster) await(limit time.Duration, conds []Condition) {
 	for _, x := range conds {
 		words = append(words, x.what)
 	}
-	c.script.call(c, "Await %s", strings.Join(words, ", "))
+	c.call("Await %s", strings.Join(words, ", "))
 	unmetAt := 0
 	err := c.until("", limit, func() bool { return c.holdFrom(&unmetAt, conds) })
 	var late *run.LimitError
@@ -123,7 +123,7 @@ func (c *Cluster) await(limit time.Duration, conds []Condition) {
 		c.stalledBy(w, text)
 	}
 	c.mu.Lock()
-	c.seen.StandsStill = c.seen.StandsStill || !c.hasOwnFailure()
+	c.seen.StandsStill = c.seen.StandsStill || !c.log.hasOwnFailure()
 	c.mu.Unlock()
 	c.fatal(c.where(), "%s%s", text, c.restrictions())
 }

@@ -19,25 +19,10 @@ import (
 	"trial/sim/internal/gotest"
 )
 
-// CheckEngine tests a broker implementation. It runs the generated plans of "simrun run", which bring their own topics,
-// clients and faults, on cfg.Engine:
-//
-//	simtest.CheckEngine(t, simtest.Config{Engine: realbroker.Engine("broker.yaml")})
-//
-// Each invocation uses fresh seeds, three by default. Each seed picks one of the given scenarios, such as "core" (the
-// default) or "power". The first failure ends the test. It is shrunk, explained, and saved in testdata/simtest, and
-// later invocations run it first. SIM_SEED, SIM_RUNS and SIM_PLAN work as they do for [Run]. The test also fails if the
-// broker advertises a feature that doesn't work, except when replaying with SIM_PLAN.
-//
-// Known failures are read from trial-mistakes.yaml next to the engine description, or next to the test for a
-// [GoEngine]. The -v flag prints the broker's differences from Kafka, what was skipped, and a failure's full event
-// history. The -artifacts flag keeps the nodes' output and a file for "simrun accept".
-//
-// CheckEngine reads these Config fields: Engine, Brokers, Set, Faults (Budget or Unbounded), FaultsFor, Seeds,
-// SeedsFor, WantCode, WantFailure, ShrinkRuns and Plan.
-func CheckEngine(t *testing.T, cfg Config, scenarios ...string) {
+// checkEngine is simtest.CheckEngine.
+func checkEngine(t *testing.T, cfg config, scenarios []string) {
 	t.Helper()
-	e, err := cfg.engineToCheck()
+	e, err := engineToCheck(cfg)
 	if err != nil {
 		t.Fatal(escape.Text(err.Error()))
 	}
@@ -54,11 +39,11 @@ func CheckEngine(t *testing.T, cfg Config, scenarios ...string) {
 			t.Fatal(escape.Text(err.Error()))
 		}
 	}
-	r := &runner{cfg: cfg, name: t.Name(), call: gotest.CountCall(t), totals: &totals{}}
+	r := &runner{test: &test{cfg: cfg, name: t.Name(), call: gotest.CountCall(t)}, totals: &totals{}}
 	c := &engineCheck{executor: r.newExecutor(t)}
 	c.search.Executor, c.search.Observer = c, c
-	c.test()
-	c.found = cfg.reportFeatures(t, e) || c.found
+	c.runAll()
+	c.found = reportFeatures(t, cfg, e) || c.found
 	t.Log(escape.Text(c.summary.Text() + engineLimits(e, c.notes)))
 	if cfg.expectsFailure() && !c.found && !t.Failed() {
 		t.Error(cfg.notFoundText())
@@ -68,11 +53,11 @@ func CheckEngine(t *testing.T, cfg Config, scenarios ...string) {
 const engineSeeds = 3
 
 // engineToCheck returns the engine of CheckEngine, with the failures that its author has accepted.
-func (c Config) engineToCheck() (*plan.Engine, error) {
+func engineToCheck(c config) (*plan.Engine, error) {
 	switch {
 	case len(c.Topics)+len(c.Groups)+len(c.Users)+len(c.ACLs)+len(c.Quotas) > 0 || c.Mutant != "" || c.Lossless:
 		return nil, errors.New("CheckEngine generates its topics and clients; Topics, Groups, Users, ACLs, Quotas, Mutant and Lossless need simtest.Run")
-	case c.Faults != NoFaults && c.Faults != Budget && c.Faults != Unbounded:
+	case c.Faults != noFaults && c.Faults != budget && c.Faults != unbounded:
 		return nil, fmt.Errorf("faults %q: CheckEngine chooses its own faults; use simtest.Unbounded, or leave Faults empty", c.Faults)
 	}
 	e, err := c.engine()
@@ -81,25 +66,6 @@ func (c Config) engineToCheck() (*plan.Engine, error) {
 	}
 	e = new(*e) // other tests share the loaded one
 	return e, reports.ReadAccepted(e)
-}
-
-func (c Config) draw(seed uint64) (plan.Plan, error) {
-	o := scenario.Options{Scenario: c.scenarios[seed%uint64(len(c.scenarios))], Brokers: int32(c.Brokers), For: c.faultPhase(), Set: settings(c.Set)}
-	o.Engine, _ = c.engine() // it is loaded
-	if c.Faults == Unbounded {
-		o.Mode = plan.Unbounded
-	}
-	return scenario.Draw(seed, o)
-}
-
-// generate returns the plan of a seed in CheckEngine.
-func (c Config) generate(seed uint64) (plan.Plan, error) {
-	p, err := c.draw(seed)
-	if err != nil || c.Plan == nil {
-		return p, err
-	}
-	c.Plan(&p)
-	return p, p.Validate()
 }
 
 // engineCheck is one call of CheckEngine. It runs whole plans, and no function.

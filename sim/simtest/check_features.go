@@ -12,7 +12,7 @@ import (
 )
 
 // reportFeatures fails CheckEngine for each broken feature of the engine. It reports whether one is the wanted failure.
-func (c Config) reportFeatures(t *testing.T, e *plan.Engine) (wanted bool) {
+func reportFeatures(t *testing.T, c config, e *plan.Engine) (wanted bool) {
 	t.Helper()
 	if os.Getenv(gotest.EnvPlan) != "" { // a replay asks only about its plan
 		return false

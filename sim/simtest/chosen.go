@@ -1,7 +1,6 @@
 package simtest
 
 import (
-	"cmp"
 	"time"
 
 	"trial/clock"
@@ -12,17 +11,6 @@ import (
 )
 
 // rapid and the fuzzer only choose seeds, and add faults to them. Their runs are searched, shrunk and saved like those of Run.
-
-func (c Config) choices(p *plan.Plan) service.Choices { return service.ChoicesOf(p, c.Faults.kind()) }
-
-// guided returns the config for rapid and the fuzzer. Their faults replace the situations.
-func (c Config) guided() Config {
-	c.Parallel = false // they choose one run at a time
-	if c.Situations != "" {
-		c.Faults, c.Situations = cmp.Or(c.Faults, Everywhere), ""
-	}
-	return c
-}
 
 // momentWait is long enough for a real client to join its group, and to commit by itself.
 const momentWait = 20 * clock.Second
@@ -38,7 +26,7 @@ func (x *executor) chosen(seed uint64, choose func(service.Choices) faults.Sched
 	whole := build(func(p *plan.Plan) {
 		added = choose(x.cfg.choices(p))
 		for i := range added {
-			if f := &added[i]; x.live && f.Request.When != "" { // in Live times count from the start of the cluster, and a wait has a limit
+			if f := &added[i]; x.cfg.live && f.Request.When != "" { // in Live times count from the start of the cluster, and a wait has a limit
 				f.At, f.Request.Within = max(f.At, clock.Instant(formingFor+time.Second)), momentWait
 			}
 		}
@@ -61,7 +49,7 @@ func (x *executor) tryKept() {
 	s := x.search
 	x.planReplayOrKept()
 	x.drive(func() { s.Run(x.ctx) })
-	s.Calm, s.Kept, s.MayKill = nil, nil, x.live && x.repeats() && x.cfg.mayKill()
+	s.Calm, s.Kept, s.MayKill = nil, nil, x.cfg.live && x.repeats() && x.cfg.mayKill()
 }
 
 // tryChosen continues the search with some inputs.

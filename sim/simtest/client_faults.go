@@ -8,7 +8,6 @@ import (
 	"trial/faults"
 	"trial/internal/service"
 	"trial/internal/xslices"
-	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
 
@@ -29,14 +28,6 @@ type clientFaults struct {
 // untilCalm is longer than any run.
 const untilCalm = 1000 * clock.Hour
 
-// splitFaults returns the plan for the simulation, and the faults that the test injects itself.
-func splitFaults(p plan.Plan) (plan.Plan, clientFaults) {
-	ofClient := func(f faults.Fault) bool { return service.HitsService(f) && !f.Anchored() }
-	list := xslices.Filter(p.Faults, ofClient)
-	p.Faults = slices.DeleteFunc(slices.Clone(p.Faults), ofClient)
-	return p, clientFaults{list: list}
-}
-
 // startedWorker is called after the start of a group member or of a transactional producer.
 func (c *Cluster) startedWorker() {
 	if c.live == nil && c.cfg.Faults.hitsWorkers() {
@@ -56,7 +47,7 @@ func (c *Cluster) beginClientFaults() {
 func (c *Cluster) scheduleClientFaults(list faults.Schedule) {
 	for _, f := range list {
 		at, wait := c.clientFaults.origin.Add(clock.Duration(f.At)), untilCalm
-		if _, isDrawn := numberOf(f.Left[0]); isDrawn && c.runner.fixedPhase {
+		if _, isDrawn := numberOf(f.Left[0]); isDrawn && c.cfg.fixedPhase {
 			wait = c.cfg.faultPhase() - clock.Duration(at)
 		}
 		if wait <= 0 {

@@ -52,7 +52,7 @@ type Sent struct {
 // panics or returns a partition that doesn't exist.
 func (c *Cluster) Producer(name string, change ...func(*client.ProducerConfig)) *Producer {
 	defer c.own()()
-	c.script.call(c, "Producer %s", name)
+	c.call("Producer %s", name)
 	c.newClient(name)
 	made := &Producer{c: c}
 	p, err := c.stage.Producer(name, append(watchDurations(c, change), func(cfg *client.ProducerConfig) { made.required = int16(cfg.Acks) })...)
@@ -138,7 +138,7 @@ func (p *Producer) SendEvery(every time.Duration, n int, topic string, record fu
 	for i := range records {
 		p.c.stage.At(at.Add(clock.Duration(every)*clock.Duration(i)), f.due)
 	}
-	p.c.script.call(p.c, "%s sends %d records to %s, one every %v, sum %08x", p.p.Name(), n, topic, every, sum)
+	p.c.call("%s sends %d records to %s, one every %v, sum %08x", p.p.Name(), n, topic, every, sum)
 }
 
 // Close waits until every sent record has an outcome, and then closes the producer. Later sends fail.
@@ -155,7 +155,7 @@ const closePatience = 15 * time.Minute
 
 func (c *Cluster) startClose(name, kind string, which scripted.Closable) (closed func() bool) {
 	defer c.own()()
-	c.script.call(c, "%s closes its %s", name, kind)
+	c.call("%s closes its %s", name, kind)
 	return scripted.CloseClient(which)
 }
 
@@ -244,7 +244,7 @@ type Consumer struct {
 // runs on its own node, which faults can target by name.
 func (c *Cluster) Consumer(name string, topics ...string) *Consumer {
 	defer c.own()()
-	c.script.call(c, "Consumer %s of %v", name, topics)
+	c.call("Consumer %s of %v", name, topics)
 	c.newClient(name)
 	k, err := c.stage.Consumer(name)
 	c.must(err)
@@ -264,7 +264,7 @@ func (c *Cluster) Consumer(name string, topics ...string) *Consumer {
 // yet.
 func (k *Consumer) Seek(topic string, partition int, offset int64) {
 	defer k.c.own()()
-	k.c.script.call(k.c, "%s seeks %s-%d@%d", k.k.Name(), topic, partition, offset)
+	k.c.call("%s seeks %s-%d@%d", k.k.Name(), topic, partition, offset)
 	k.k.Assign(topic, int32(partition), offset)
 }
 

@@ -25,9 +25,9 @@ import (
 // Cluster implements the testing.T methods that assertion libraries need, so require.Equal(c, want, got) works. Unlike
 // failures reported to the testing.T, these can be added to the baseline.
 type Cluster struct {
-	runner     *runner
-	cfg        Config
-	seed       uint64
+	test       *test
+	cfg        config // of the test, with the limits of this run
+	attempt    attempt
 	stage      *cluster.Stage
 	live       *live // nil in a run of Run
 	rng        *rand.Rand
@@ -36,14 +36,10 @@ type Cluster struct {
 	callers    []Caller // guarded by mu
 	feeds      []*feed
 	fed        workload
-	where      func() string
-	dirs       []string // see runner
 	exit       exit
 	lateChecks []func() // see checkWritten
 	brokers    []string
 	topicNames []string // of Config.Topics
-	tolerance  *tolerance
-	references references
 
 	saw       *promise.Witness
 	situation *situation       // nil in other runs
@@ -55,9 +51,13 @@ type Cluster struct {
 
 	mindsLoops atomic.Bool   // the test has called NoEndlessRebalancing
 	loopWatch  time.Duration // how long awaitLoops has waited in this run
-	hasty      bool          // see attempt
 
-	db database
+	injecting int // number of the fault of the function that is being injected now, or 0
+	// waiting has the faults of the function with a trigger or an injection point: from their own texts to those of the function.
+	waiting map[string]string
+
+	db    database
+	probe *probe // nil unless the run examines shared memory
 
 	// Only for Live.
 	noDeadline    bool // see service.Round.LiftsDeadline
@@ -68,30 +68,24 @@ type Cluster struct {
 	outages       []rounds.Ended // under the faults that have stayed
 
 	// Only for Run.
-	scope            atomic.Pointer[scope] // of the test function
-	clock            *runClock             // nil if package time stays real
-	over             atomic.Bool           // see failIfOver
-	realClock        atomic.Pointer[verdict.Shortfall]
-	threads          []*thread
-	thread           *thread // that has its turn; nil if the test function or the simulation has
-	halted           bool    // no thread continues
-	stepping         bool    // the simulation runs
-	clientFaults     clientFaults
-	replicas         map[string]*replica
-	commits          []commitCall
-	steps            *stepLog // nil unless the run records them
-	skipsFinalChecks bool     // see attempt
-	stoppedFaults    bool     // Calm has done so
+	scope         atomic.Pointer[scope] // of the test function
+	clock         *runClock             // nil if package time stays real
+	over          atomic.Bool           // see failIfOver
+	realClock     atomic.Pointer[verdict.Shortfall]
+	threads       []*thread
+	thread        *thread // that has its turn; nil if the test function or the simulation has
+	halted        bool    // no thread continues
+	stepping      bool    // the simulation runs
+	clientFaults  clientFaults
+	replicas      map[string]*replica
+	commits       []commitCall
+	steps         *stepLog // nil unless the run records them
+	stoppedFaults bool     // Calm has done so
 
-	mu       sync.Mutex // guards the fields below
-	script   script
-	seen     seen
-	outside  []string // see outcome
-	starts   int      // see outcome
-	restored []string
-	fails    []failure
-	lines    []string // written by Logf
-	sink     func(note)
+	mu   sync.Mutex // guards the fields below
+	log  journal
+	seen seen
+	sink func(note)
 
 	disturbed time.Duration // see disturb; 0 before
 	changed   time.Duration // the latest such call
@@ -111,7 +105,7 @@ type exit struct {
 }
 
 // Seed is the seed of the run.
-func (c *Cluster) Seed() uint64 { return c.seed }
+func (c *Cluster) Seed() uint64 { return c.attempt.plan.Seed }
 
 // Rand returns a random number generator that depends only on the seed. Use it for the test's own random choices.
 func (c *Cluster) Rand() *rand.Rand { return c.rng }
@@ -207,7 +201,7 @@ func (c *Cluster) RunFor(d time.Duration) {
 	if d > longest {
 		c.misuse("RunFor(%v) would not finish: the limit is a year of virtual time", d)
 	}
-	c.script.call(c, "RunFor %v", d)
+	c.call("RunFor %v", d)
 	c.judge(c.runFor(d))
 }
 
@@ -263,21 +257,21 @@ func (c *Cluster) Stage() *cluster.Stage { return c.stage }
 
 // CreateTopic creates a topic and waits for the result.
 func (c *Cluster) CreateTopic(t Topic) error {
-	c.script.call(c, "CreateTopic %s", t.Name)
+	c.call("CreateTopic %s", t.Name)
 	c.noteSettings(settings(t.Set)...)
-	return c.ask(func(a *scripted.Admin) *scripted.Asked { return a.CreateTopic(c.cfg.topic(t)) })
+	return c.ask(func(a *scripted.Admin) *scripted.Asked { return a.CreateTopic(c.cfg.topic(topicConfig(t))) })
 }
 
 // DeleteTopic deletes a topic and waits for the result.
 func (c *Cluster) DeleteTopic(name string) error {
-	c.script.call(c, "DeleteTopic %s", name)
+	c.call("DeleteTopic %s", name)
 	return c.ask(func(a *scripted.Admin) *scripted.Asked { return a.DeleteTopic(name) })
 }
 
 // CreatePartitions increases the number of partitions of a topic to count and waits for
 // the result.
 func (c *Cluster) CreatePartitions(topic string, count int) error {
-	c.script.call(c, "CreatePartitions %s %d", topic, count)
+	c.call("CreatePartitions %s %d", topic, count)
 	return c.ask(func(a *scripted.Admin) *scripted.Asked { return a.CreatePartitions(topic, clamp32(count)) })
 }
 
@@ -287,7 +281,7 @@ func (c *Cluster) CreatePartitions(topic string, count int) error {
 //	c.Must(c.Reassign("orders", 0, "n1", "n2", "n3", "n4"))
 //	c.Await(simtest.That("four replicas in sync", func() bool { return len(c.ISR("orders", 0)) == 4 }))
 func (c *Cluster) Reassign(topic string, partition int, brokers ...string) error {
-	c.script.call(c, "Reassign %s-%d %v", topic, partition, brokers)
+	c.call("Reassign %s-%d %v", topic, partition, brokers)
 	if len(brokers) == 0 || slices.ContainsFunc(brokers, func(name string) bool { return !slices.Contains(c.brokers, name) }) {
 		c.misuse("Reassign: got the brokers %q; name some of %q", brokers, c.brokers)
 	}
@@ -297,7 +291,7 @@ func (c *Cluster) Reassign(topic string, partition int, brokers ...string) error
 // CancelReassignment returns a partition to the replicas that it had before Reassign. If the move has already completed, the error
 // wraps kerr.NoReassignmentInProgress.
 func (c *Cluster) CancelReassignment(topic string, partition int) error {
-	c.script.call(c, "CancelReassignment %s-%d", topic, partition)
+	c.call("CancelReassignment %s-%d", topic, partition)
 	return c.reassign(topic, partition, nil)
 }
 
@@ -313,7 +307,7 @@ func (c *Cluster) reassign(topic string, partition int, brokers []string) error 
 // SetTopicConfig sets a config of a topic and waits for the result. The value "" restores the default. The checkers
 // don't account for a changed cleanup.policy or a shortened retention.
 func (c *Cluster) SetTopicConfig(topic, key, value string) error {
-	c.script.call(c, "SetTopicConfig %s %s=%s", topic, key, value)
+	c.call("SetTopicConfig %s %s=%s", topic, key, value)
 	c.noteSettings(cluster.Setting{Key: key, Value: value})
 	return c.ask(func(a *scripted.Admin) *scripted.Asked { return a.SetTopicConfig(topic, key, value) })
 }
@@ -321,7 +315,7 @@ func (c *Cluster) SetTopicConfig(topic, key, value string) error {
 // SetGroupConfig sets a config of a group, such as share.delivery.count.limit, and waits for the result. The value ""
 // restores the default.
 func (c *Cluster) SetGroupConfig(group, key, value string) error {
-	c.script.call(c, "SetGroupConfig %s %s=%s", group, key, value)
+	c.call("SetGroupConfig %s %s=%s", group, key, value)
 	c.noteSettings(cluster.Setting{Key: key, Value: value})
 	return c.ask(func(a *scripted.Admin) *scripted.Asked {
 		return a.SetGroupConfigs(group, cluster.Setting{Key: key, Value: value})
@@ -366,4 +360,17 @@ func (c *Cluster) start(what func(*scripted.Admin) *scripted.Asked) *scripted.As
 		c.admin = a
 	}
 	return what(c.admin)
+}
+
+// park lets the run park its brokers while they are healthy. A written fault that waits for their timers, messages or files keeps
+// them awake until it strikes.
+func (c *Cluster) park() {
+	const generated = 5 * clock.Second // all that parking holds happens more often than this
+	switch {
+	case c.cfg.testsBrokers():
+	case c.cfg.Plan != nil:
+		run.Park(c.stage, clock.Duration(clock.Never))
+	default:
+		run.Park(c.stage, generated)
+	}
 }

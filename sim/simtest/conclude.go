@@ -177,10 +177,10 @@ func (r *runner) complaints(t testing.TB) (list []verdict.Shortfall) {
 		p, name := r.account.Of(x.Name), r.withoutLines(x.Name.String())
 		text, certain := r.account.StatedShortfall(x.Name)
 		switch n := p.Records; {
-		case x.Kind == ofFault && r.live && !p.Shown(0):
+		case x.Kind == ofFault && r.cfg.live && !p.Shown(0):
 			add("fault "+name, text, false)
-		case x.Kind == ofFault && (r.live || !certain || r.seeds.Single):
-		case x.Kind == ofFault && r.cfg.Faults != NoFaults && r.passes < coverage.EnoughRounds: // its trigger may need a random fault
+		case x.Kind == ofFault && (r.cfg.live || !certain || r.seeds.Single):
+		case x.Kind == ofFault && r.cfg.Faults != noFaults && r.passes < coverage.EnoughRounds: // its trigger may need a random fault
 		case text == "" && n.Unreadable > 2*n.Checked:
 			add("ids of "+name, fmt.Sprintf("%q checked only %d of %d records, because the others have no unique id", x.Name, n.Checked, n.Checked+n.Unreadable), false)
 		case r.drawn != nil: // rapid has no run without faults on demand, and one case may have drawn no work
@@ -192,8 +192,8 @@ func (r *runner) complaints(t testing.TB) (list []verdict.Shortfall) {
 	meantForClients := r.hasTargets && r.cfg.Faults.hitsServices() || r.cfg.Faults.sparesBrokers()
 	if meantForClients && r.passes >= coverage.EnoughRounds && len(r.occurred.of(ofClients)) == 0 {
 		add("faults of clients", fmt.Sprintf("no fault hit a client in %d runs, so Config.Faults was not tested: "+
-			"start a Service and send it records before Calm, or use simtest.Brokers", r.passes), !r.live && r.drawn == nil) // only their faults wait for work
-	} else if r.cfg.Faults != NoFaults && r.passes >= coverage.EnoughRounds && len(r.occurred) == 0 && !r.cfg.Idle {
+			"start a Service and send it records before Calm, or use simtest.Brokers", r.passes), !r.cfg.live && r.drawn == nil) // only their faults wait for work
+	} else if r.cfg.Faults != noFaults && r.passes >= coverage.EnoughRounds && len(r.occurred) == 0 && !r.cfg.Idle {
 		add("faults", fmt.Sprintf("no fault occurred in %d runs, so Config.Faults was not tested: "+
 			"send records for several seconds before Calm, as with SendEvery", r.passes), r.drawn == nil)
 	}

@@ -36,7 +36,7 @@ func TestRandomFaultsDoNotHideTheFaultFreeRun(t *testing.T) {
 		c.RunFor(time.Minute)
 		c.Calm()
 		c.mu.Lock()
-		n := len(c.script.tally)
+		n := len(c.log.script.tally)
 		c.mu.Unlock()
 		c.Check(n > 0, text)
 	}

@@ -2,19 +2,11 @@ package simtest
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
-	"slices"
-	"strings"
-	"sync"
 	"time"
 
-	"trial/clock"
 	"trial/internal/service"
-	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
-	"trial/sim/cluster/plan"
 )
 
 // Config describes a test's cluster, faults and seeds. Only Topics is required.
@@ -118,11 +110,6 @@ type Config struct {
 	// Plan, if set, can change the plan of each seed before it runs. The test prints a note if a fault that it adds
 	// never fires.
 	Plan func(p *cluster.Plan)
-
-	openBrokers bool     // the test has not set Brokers
-	minimizes   bool     // it has set no limit of shrinking; the defaults then limit only the search for milder faults
-	services    bool     // set by Live
-	scenarios   []string // set by CheckEngine
 }
 
 // Topic is a topic that is created before the test function starts.
@@ -141,196 +128,30 @@ type Group struct {
 	Set map[string]string
 }
 
-const defaultLimit = 5 * time.Minute
-
-func (c Config) withDefaults() Config {
-	def := func(n *int, v int) {
-		if *n == 0 {
-			*n = v
-		}
-	}
-	if c.Engine != nil {
-		c.Engine = loadedOnce(sync.OnceValues(c.Engine.Load))
-	}
-	if e, _ := c.engine(); e != nil { // the plan has the error
-		def(&c.Brokers, min(int(e.MaxBrokers), plan.DefaultBrokers))
-	}
-	def(&c.Brokers, plan.DefaultBrokers)
-	if n := c.partitions(); n > manyPartitions && c.ShrinkTime == 0 && !c.realBrokers() {
-		def(&c.ShrinkRuns, max(20, 100*manyPartitions/n))
-	}
-	c.minimizes = c.ShrinkRuns == 0 && c.ShrinkTime == 0 && !c.realBrokers()
-	seeds, shrinkTime := 10, 4*time.Hour
-	if c.hitsSimulatedClients() { // a seed has only a few of their many kinds of faults, and one of these is mostly enough
-		seeds, shrinkTime = 20, 2*time.Hour
-	}
-	if c.realBrokers() {
-		seeds = 1
-		def(&c.ShrinkRuns, 5)
-	}
-	if c.SeedsFor == 0 {
-		def(&c.Seeds, seeds)
-	}
-	def(&c.ShrinkRuns, 100)
-	if c.FaultsFor == 0 {
-		c.FaultsFor = time.Duration(plan.DefaultFor)
-	}
-	c.ShrinkTime, c.Patience = cmp.Or(c.ShrinkTime, shrinkTime), cmp.Or(c.Patience, 10*time.Second)
-	if debugged() { // a breakpoint stops virtual time
-		c.Patience = 1000 * time.Hour
-	}
-	if c.Limit == 0 {
-		c.Limit = defaultLimit // an idempotent producer of Java may need delivery.timeout.ms twice
-	}
-	return c
-}
-
-// manyPartitions is the size above which a run takes seconds, so that unlimited shrinking could exceed go test's -timeout.
-const manyPartitions = 200
-
-func (c Config) partitions() (sum int) {
-	for _, t := range c.Topics {
-		sum += t.Partitions
-	}
-	return sum
-}
-
-// faultPhase returns FaultsFor. A plan counts whole milliseconds, so a shorter phase is rounded up.
-func (c Config) faultPhase() clock.Duration {
-	if c.FaultsFor > 0 && c.FaultsFor < time.Millisecond {
-		return clock.Millisecond
-	}
-	return clock.Duration(c.FaultsFor)
-}
-
-func (c Config) hitsSimulatedClients() bool { return c.Faults.hitsWorkers() && !c.services }
-
-// check returns an error for a field that is wrong with any seed.
-func (c Config) check() error {
-	switch {
-	case len(c.Topics) == 0 && c.scenarios == nil:
-		return errors.New(`the config has no topic; add one, as in: Topics: []simtest.Topic{{Name: "orders", Partitions: 3}}`)
-	case c.Situations != "" && !c.services:
-		return errors.New("Config.Situations (fault scenarios) needs simtest.Live; in Run, set Faults: simtest.Everywhere")
-	case !c.Faults.known():
-		return fmt.Errorf("faults %q: use simtest.Everywhere, simtest.Budget or simtest.Unbounded, or a kind such as simtest.Crashes", c.Faults)
-	case c.Seeds < 0 || min(c.SeedsFor, c.FaultsFor, c.Limit, c.Patience) < 0:
-		return errors.New("the fields Seeds, SeedsFor, FaultsFor, Limit and Patience must not be negative; 0 is their default")
-	case len(c.Racks) > c.Brokers:
-		return fmt.Errorf("Config.Racks names %d racks, but there are only %d brokers; set Config.Brokers", len(c.Racks), c.Brokers)
-	case c.Seeds > 0 && c.SeedsFor > 0:
-		return errors.New("set either Seeds or SeedsFor")
-	}
-	if err := c.selection().Lists().Check(); err != nil {
-		return fmt.Errorf("Config.Situations: %w", err)
-	}
-	return nil
-}
-
 // Values for Config.Situations: the fault scenarios most likely to find a bug, or all of them.
 const (
 	LikelySituations = service.LikelyList
 	AllSituations    = service.WholeList
 )
 
-func (c Config) selection() service.Selection {
-	if words := service.Selection(strings.Fields(strings.ReplaceAll(c.Situations, ",", " "))); words.Check() == nil {
-		return words
-	}
-	return service.ParseSelection(c.Situations)
-}
-
-// checkGuided returns an error for a field that has no effect when a tool chooses the runs, whose number the flag sets.
-func (c Config) checkGuided(tool, flag string) error {
-	switch {
-	case c.expectsFailure():
-		field, _ := c.expectation()
-		return fmt.Errorf("%s needs simtest.Run or simtest.Live, because %s stops at the first failure", field, tool)
-	case c.SeedsFor != 0:
-		return fmt.Errorf("SeedsFor needs simtest.Run or simtest.Live; for %s, use %s", tool, flag)
-	}
-	return nil
-}
-
-// plan generates the plan of a seed.
-func (c Config) plan(seed uint64) (cluster.Plan, error) {
-	if c.scenarios != nil {
-		return c.generate(seed)
-	}
-	return c.planWith(seed, c.drawServiceFaults)
-}
-
-func (c Config) drawServiceFaults(p *cluster.Plan) {
-	switch {
-	case !c.services: // they come last, so that SIM_SHRUNK can count the others as it does in a test without services
-		p.Faults = append(p.Faults, c.choices(p).Draw()...)
-	case c.Faults.sparesBrokers():
-		service.DrawInto(p, c.Faults.kind())
+// internal returns the config as the packages in sim/internal have it, without its defaults.
+func (c Config) internal() config {
+	return config{
+		Brokers: c.Brokers, Racks: c.Racks, Set: c.Set, RandomConfigs: c.RandomConfigs, Engine: c.Engine, Mutant: c.Mutant, Plan: c.Plan,
+		Topics: xslices.Map(c.Topics, func(t Topic) topicConfig { return topicConfig(t) }),
+		Groups: xslices.Map(c.Groups, func(g Group) groupSettings { return groupSettings(g) }),
+		Users:  c.Users, ACLs: c.ACLs, Quotas: c.Quotas, Faults: faultSet(c.Faults), FaultsFor: c.FaultsFor, Situations: c.Situations,
+		Strict: c.Strict, KeepGoing: c.KeepGoing, Lossless: c.Lossless, Idle: c.Idle, AllowCrashLoops: c.AllowCrashLoops,
+		RandomSeeds: c.RandomSeeds, Seeds: c.Seeds, SeedsFor: c.SeedsFor, Parallel: c.Parallel, WantCode: c.WantCode, WantFailure: c.WantFailure,
+		ShrinkRuns: c.ShrinkRuns, ShrinkTime: c.ShrinkTime, Limit: c.Limit, Patience: c.Patience,
 	}
 }
 
-// planWith generates the cluster of a seed with the faults of its scenario, which setFaults completes or replaces.
-func (c Config) planWith(seed uint64, setFaults func(*cluster.Plan)) (cluster.Plan, error) {
-	p, _, err := c.build(seed, setFaults)
-	return p, err
-}
-
-func (c Config) build(seed uint64, setFaults func(*cluster.Plan)) (cluster.Plan, rounds.Differences, error) {
-	e, err := c.engine()
-	err = cmp.Or(c.check(), err)
-	if err != nil {
-		return cluster.Plan{}, nil, err
+// guided returns the config for rapid and the fuzzer. Their faults replace the situations.
+func (c Config) guided() Config {
+	c.Parallel = false // they choose one run at a time
+	if c.Situations != "" {
+		c.Faults, c.Situations = cmp.Or(c.Faults, Everywhere), ""
 	}
-	brokers := c.cluster()
-	if c.realBrokers() {
-		brokers.Engine = e // for fewer faults
-	}
-	brokers.Complete = func(p *cluster.Plan) error {
-		p.ServeShareGroups()
-		p.Users, p.ACLs, p.Quotas = slices.Clone(c.Users), slices.Clone(c.ACLs), slices.Clone(c.Quotas)
-		for _, g := range c.Groups {
-			p.AllowDeadLetters(g.Set[plan.DeadLetterTopic])
-		}
-		p.Inspect = e == nil
-		c.removeSurprises(p, e)
-		setFaults(p)
-		c.fit(p, e)
-		c.setRacks(p)
-		if c.Plan != nil {
-			c.Plan(p)
-		}
-		for _, g := range c.Groups {
-			if err := p.CheckGroupConfigs(settings(g.Set)); err != nil {
-				return fmt.Errorf("group %s: %w", g.Name, err)
-			}
-		}
-		if err := p.Validate(); err != nil {
-			return err
-		}
-		return p.CheckWorkload()
-	}
-	return brokers.Build(seed)
-}
-
-func (c Config) cluster() rounds.Cluster {
-	x := rounds.Cluster{Random: c.hasRandomConfigs(), Defaults: map[string]string{}}
-	x.Options = cluster.Options{
-		Brokers: int32(c.Brokers), For: c.faultPhase(), Mutant: c.Mutant, Set: settings(c.Set),
-		Services: c.services && c.Faults.kind() == service.AllFaults,
-		Topics:   xslices.Map(c.Topics, c.topic),
-	}
-	if c.Faults == NoFaults || c.Faults.sparesBrokers() {
-		x.Scenario = "calm"
-	} else if c.Faults == Unbounded {
-		x.Mode = cluster.Unbounded
-	} else if c.Lossless {
-		x.Mode = cluster.Lossless
-	}
-	if c.hitsSimulatedClients() && !c.RandomConfigs {
-		x.Defaults["metadata.max.idle.interval.ms"] = "0" // no client sees these records, and most of such a run is a wait for a session
-	}
-	if !x.Random && !c.services {
-		x.Defaults["log.initial.task.delay.ms"] = "30000" // Kafka's default, which Trial's brokers shorten unless it is set
-	}
-	return x
+	return c
 }

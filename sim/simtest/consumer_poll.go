@@ -40,7 +40,7 @@ func (k *consumer) Poll(timeout time.Duration) []Record {
 	broken := k.fatalErr() != nil
 	k.beginPoll(timeout)
 	if c.noteStep(); c.thread != nil {
-		c.thread.replica.inPoll = true
+		c.thread.replica.trail.inPoll = true
 	}
 	end := c.Now() + timeout
 	p := k.pollOnce(timeout, broken)
@@ -76,7 +76,7 @@ func (k *consumer) use(format string, args ...any) (leave func()) {
 		k.c.misuse("%s %s after Close; start another consumer, or call Restart in place of Close", k.g.Name(), strings.Fields(format)[0])
 	}
 	leave = k.c.own()
-	k.c.script.call(k.c, "%s "+format, append([]any{k.g.Name()}, args...)...)
+	k.c.call("%s "+format, append([]any{k.g.Name()}, args...)...)
 	return leave
 }
 

@@ -152,10 +152,10 @@ func TestTransactionsAreSerializableAndAtomic(t *testing.T) {
 func TestAKeptFailureIsAimedAtALaterCall(t *testing.T) {
 	r, a, _ := try(t, oneBroker, ledgerTest("", keyFirst(0)))
 	must(t, a.applyShrunk("8.5s kill service 1 after call for 1s"))
-	says(t, r.run(a, nil, ""), "was lost")
-	r.fn = ledgerTest("", keyFirst(2))
-	says(t, r.run(a, nil, ""), "")
-	loses := func(in input) bool { return r.run(in.attempt, nil, "").Broken != "" }
+	says(t, r.repeat(a, ""), "was lost")
+	r.fn = steppedFunction(ledgerTest("", keyFirst(2)))
+	says(t, r.repeat(a, ""), "")
+	loses := func(in input) bool { return r.repeat(in.attempt, "").Broken != "" }
 	if !slices.ContainsFunc(r.aimAgain(input{attempt: a}, &ran{}), loses) {
 		t.Error("no variant shows the mistake")
 	}

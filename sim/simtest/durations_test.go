@@ -28,7 +28,7 @@ func TestDurationsThatWereMeantAsMilliseconds(t *testing.T) {
 
 func TestATinyFaultPhaseDoesNotPanic(t *testing.T) {
 	for _, faults := range []Config{{Faults: Brokers}, {Faults: Budget}, {Faults: Unbounded}, {Faults: Everywhere}} {
-		cfg := Config{Topics: plainTopic, Faults: faults.Faults, FaultsFor: 30000}.withDefaults()
+		cfg := Config{Topics: plainTopic, Faults: faults.Faults, FaultsFor: 30000}.ofRun()
 		for seed := range uint64(50) {
 			_, err := cfg.plan(seed)
 			must(t, err)

@@ -132,7 +132,7 @@ func (e *Effects) InOrderByKey(of Records) { e.check(promise.InOrderByKey, of) }
 // Within fails the test if a record still has no effect d after Calm, or d after the last acknowledgement if that came
 // later. It waits no longer than that. Fault scenarios with bursts, single records or a larger cluster have no deadline.
 func (e *Effects) Within(d time.Duration, of Records) {
-	e.c.script.call(e.c, "%s.Within %v of %d records", e.name, d, len(of))
+	e.c.call("%s.Within %v of %d records", e.name, d, len(of))
 	leave := e.c.own()
 	e.c.allowed = max(e.c.allowed, d)
 	leave()
@@ -140,7 +140,7 @@ func (e *Effects) Within(d time.Duration, of Records) {
 }
 
 func (e *Effects) check(p promise.Kind, of Records) {
-	e.c.script.call(e.c, "%s.%s of %d records", e.name, p, len(of))
+	e.c.call("%s.%s of %d records", e.name, p, len(of))
 	e.c.outsideServices(string(p))
 	e.verify(p, of, 0)
 }
@@ -202,7 +202,7 @@ func (e *Effects) report(p promise.Kind, of promise.Records, within, deadline ti
 	if s := c.situation; s != nil {
 		s.work = append(s.work, rounds.WorkOn(g.Base.Records, g.Base.Effects)...)
 	}
-	if c.tolerance != nil {
+	if c.attempt.Tolerance != nil {
 		g.Tolerate(c.tolerates)
 	}
 	b := g.Compare()
@@ -262,7 +262,7 @@ func (e *Effects) await(of promise.Records, p promise.Kind, within, deadline tim
 		if earliest, isMissing := missing[id]; isMissing && at >= earliest {
 			delete(missing, id)
 		}
-		e.noteReached(id)
+		e.c.probe.reach(e.name, id)
 	}
 	seen, progress, short, open := 0, e.c.Now(), e.shortCounter(of, p), len(missing)
 	for {
@@ -323,15 +323,15 @@ func (e *Effects) waitEnds(p promise.Kind, of promise.Records, all []promise.Eff
 	}
 	// One LastWait is enough for a run that has failed. Without services, only the function of Run itself could add an effect.
 	wait.Patient = sequence.NeedsEffects(p) && !c.Failed() && (c.live != nil || len(c.hosted()) > 0)
-	isCut := c.hasty && wait.AddsLastWait()
-	wait.Patient = wait.Patient && !c.hasty
+	isCut := c.attempt.Hasty && wait.AddsLastWait()
+	wait.Patient = wait.Patient && !c.attempt.Hasty
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	wait.Log = c.faultLog
 	_, end := wait.End(c.Now(), complete)
 	if c.Now() >= end && !complete {
 		if wait.GiveUp(c.Now()); isCut {
-			c.seen.CutShort = cmp.Or(c.seen.CutShort, len(c.script.calls))
+			c.seen.CutShort = cmp.Or(c.seen.CutShort, len(c.log.script.calls))
 		}
 	}
 	return end

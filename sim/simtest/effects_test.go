@@ -15,7 +15,6 @@ import (
 	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/run"
 )
 
 // liveOutcome runs a function once, with the first seed of the test.
@@ -26,7 +25,7 @@ func liveOutcome(t *testing.T, cfg Config, fn func(*LiveCluster)) (o outcome) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.inBubble(t, attempt{plan: p}, run.RunOptions{}, artifacts{}, "", func(done outcome) { o = done })
+	r.fn.Play(t, r.test, attempt{plan: p}, hooks{Done: func(done outcome) { o = done }})
 	return o
 }
 
@@ -179,7 +178,7 @@ func TestACheckWithoutRecordsMentionsUndecodedFrames(t *testing.T) {
 
 func TestAckedNeedsATopic(t *testing.T) {
 	o := liveOutcome(t, Config{Topics: orders}, func(c *LiveCluster) { c.Acked("bills") })
-	if len(o.fails) == 0 || !strings.Contains(o.fails[0].text, "there is no topic bills") {
+	if len(o.fails) == 0 || !strings.Contains(o.fails[0].Text, "there is no topic bills") {
 		t.Errorf("failures: %v", o.fails)
 	}
 }

@@ -24,7 +24,7 @@ type topicEffects struct {
 // If the id is a JSON array, such as ["a","b"], the output counts for each element, unless an input record has that
 // very id. The reader runs on the node reader-TOPIC, with dots in the topic name replaced by dashes.
 func (c *Cluster) Topic(name string, id func(Record) string) *Effects {
-	c.script.call(c, "Topic %s", name)
+	c.call("Topic %s", name)
 	e := &Effects{c: c, name: name}
 	e.topic = &topicEffects{name, id}
 	e.read(name, id)
@@ -39,7 +39,7 @@ func (c *Cluster) Topic(name string, id func(Record) string) *Effects {
 // already identifies its source record, so id isn't called for it. Such a letter counts only if the record produced no
 // other effect.
 func (e *Effects) OrDeadLetter(topic string, id func(Record) string) *Effects {
-	e.c.script.call(e.c, "%s or dead letters in %s", e.name, topic)
+	e.c.call("%s or dead letters in %s", e.name, topic)
 	e.read(topic, id)
 	return e
 }

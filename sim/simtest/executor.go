@@ -17,8 +17,10 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/baseline"
 	"trial/internal/service/coverage"
+	"trial/internal/service/exits"
 	"trial/internal/service/search"
 	"trial/internal/testcache"
+	"trial/internal/xslices"
 	"trial/sim/internal/gotest"
 )
 
@@ -64,7 +66,7 @@ func (r *runner) newExecutor(t testing.TB) *executor {
 	p := search.Plan{Trial: r.trialName(), Mistakes: r.mistakes(t), Then: x.aimAfter, Jobs: 1, KeepGoing: r.cfg.KeepGoing && !r.cfg.expectsFailure()}
 	if r.procs != nil && !selectsSubtests(t) {
 		p.Jobs = cap(slots)
-	} else if r.isParallel() && !selectsSubtests(t) {
+	} else if r.cfg.isParallel() && !selectsSubtests(t) {
 		p.Jobs = runtime.GOMAXPROCS(0)
 	}
 	if r.repeats() {
@@ -76,11 +78,6 @@ func (r *runner) newExecutor(t testing.TB) *executor {
 	}
 	x.search = &search.Search{Plan: p, Executor: x, Observer: x}
 	return x
-}
-
-// isParallel reports whether several runs of Run may happen in this process at the same time.
-func (r *runner) isParallel() bool {
-	return r.cfg.Parallel && !r.live && !r.cfg.realBrokers()
 }
 
 // ran is a run with its input.
@@ -96,10 +93,10 @@ func ranOf(o *search.Outcome) *ran { return o.Run.(*ran) }
 func (x *executor) Declare(calm *search.Outcome) (*service.Setting, *service.Map) {
 	o := ranOf(calm)
 	isBlind := slices.ContainsFunc(o.Claims, func(c claim) bool { return c.Status == coverage.Unreadable })
-	if o.survey == nil || isBlind {
+	if o.Survey == nil || isBlind {
 		return nil, nil
 	}
-	x.start, x.firstRead = clock.Duration(o.survey.Healthy), clock.Duration(o.survey.FirstRead)
+	x.start, x.firstRead = clock.Duration(o.Survey.Healthy), clock.Duration(o.Survey.FirstRead)
 	s := service.SettingOf(&x.base.plan)
 	s.Executor, s.Kinds, s.MindsRepeats = catalog.Live, []string{service.AllFaults}, true // the test may have checks of its own
 	if kind := string(x.cfg.Faults); slices.Contains(service.FaultKinds, kind) {
@@ -112,13 +109,13 @@ func (x *executor) Declare(calm *search.Outcome) (*service.Setting, *service.Map
 		return catalog.Of(f.Action).Target != catalog.Permissions || !x.base.plan.Audited()
 	}
 	x.allowWide(s, o)
-	x.search.HasDeadline = o.survey.Timed
-	for _, v := range o.survey.Services {
+	x.search.HasDeadline = o.Survey.Timed
+	for _, v := range o.Survey.Services {
 		s.Machines = append(s.Machines, v.Machines...)
 	}
-	m := &service.Map{Services: o.survey.Services, Events: o.survey.Events, Inputs: feedInputs()}
-	m.SetPace(o.survey.Pace)
-	x.adoptPace(o.survey.Pace)
+	m := &service.Map{Services: o.Survey.Services, Events: o.Survey.Events, Inputs: feedInputs()}
+	m.SetPace(o.Survey.Pace)
+	x.adoptPace(o.Survey.Pace)
 	return s, m
 }
 
@@ -142,17 +139,17 @@ func (x *executor) inputFor(a search.Attempt) input {
 		in.round = a.Schedule[0]
 	}
 	if !x.search.Replays { // see withWindow
-		in.window = a.Window
+		in.Window = a.Window
 	}
 	in.pace = max(in.pace, x.base.pace)
 	if in.want == "" { // a shrinker with a wanted key decides by itself
-		in.hasty = a.Hasty && a.Purpose == search.Shrinking
+		in.Hasty = a.Hasty && a.Purpose == search.Shrinking
 	}
 	if a.Situation != nil {
 		in.name, in.twice = a.Situation.Name, a.Situation.Name == x.first
 	}
 	if list := x.search.Mistakes; len(list.Accepted()) > 0 || a.Surveys {
-		in.tolerance = &tolerance{list, x.search.Entry(baseline.Entry{Faults: in.shrunk()}, a), a.Surveys}
+		in.Tolerance = &tolerance{list, x.search.Entry(baseline.Entry{Faults: in.shrunk()}, a), a.Surveys}
 	}
 	return in
 }
@@ -176,11 +173,11 @@ func (x *executor) Run(ctx context.Context, a search.Attempt) *search.Outcome {
 	x.execute(a, run, stop)
 	if next, ok := x.followUp(run); ok && len(a.Schedule) == 0 && !isNeedless() {
 		x.execute(a, next, stop)
-		if run.takeFollowUp(&next.outcome) {
+		if takeFollowUp(&run.outcome, &next.outcome) {
 			run = next
 		}
 	}
-	run.in.recordsSteps = false
+	run.in.RecordsSteps = false
 	if len(run.script.repeated) == 0 { // the plan alone gives the same run
 		run.in.repeatsFaults = false
 	}
@@ -205,12 +202,14 @@ func (x *executor) execute(a search.Attempt, run *ran, stop <-chan struct{}) {
 	own := run.in.attempt
 	own.stop = stop
 	switch {
-	case x.live && x.procs == nil:
-		run.outcome = x.here(x.t.(*testing.T), own, x.files(x.t, a.Seed, own.variables()))
+	case x.cfg.live && x.procs == nil:
+		files := x.files(x.t, a.Seed, own.variables())
+		files.Trace = "" // each run would leave one
+		run.outcome = x.traced(x.t, own, files)
 		x.nameUnsimulated(x.t, own, &run.outcome)
 	case a.Counts && !a.Surveys:
 		x.runAndCompare(run, own)
-		if x.live || x.cfg.expectsFailure() || x.cfg.KeepGoing { // otherwise only the shrunk run needs its cause
+		if x.cfg.live || x.cfg.expectsFailure() || x.cfg.KeepGoing { // otherwise only the shrunk run needs its cause
 			run.outcome = x.explained(own, run.outcome, x.repeatWhole)
 		}
 	default:
@@ -222,14 +221,10 @@ func (x *executor) execute(a search.Attempt, run *ran, stop <-chan struct{}) {
 // One of the two runs is screened, and in Run also hasty.
 func (x *executor) runAndCompare(run *ran, a attempt) {
 	first, second := a, a
-	first.screened, second.screened = !run.in.twice && x.mayScreen(), run.in.twice && x.mayScreen()
-	first.hasty, second.hasty = first.screened && !x.live, second.screened && !x.live
-	if x.live {
-		run.outcome = x.exec(first, x.firstFiles(run.in), "")
-	} else {
-		run.outcome = x.run(first, nil, "")
-	}
-	if !x.live && run.key() != "" && run.CutShort == 0 { // nothing can interrupt the second run
+	first.Screened, second.Screened = !run.in.twice && x.mayScreen(), run.in.twice && x.mayScreen()
+	first.Hasty, second.Hasty = first.Screened && !x.cfg.live, second.Screened && !x.cfg.live
+	run.outcome = x.traced(nil, first, x.firstFiles(run.in))
+	if !x.cfg.live && run.key() != "" && run.CutShort == 0 { // nothing can interrupt the second run
 		defer gotest.PrintAtTimeout(x.root, run.printed(0).String(), x.replayLine(run.in))()
 	}
 	isSample := run.in.twice && !x.isSingle && run.result.Events < manyEvents
@@ -239,7 +234,7 @@ func (x *executor) runAndCompare(run *ran, a attempt) {
 	if run.differs == "" {
 		x.nameUnsimulated(x.testOfRuns(), a, &run.outcome)
 	} else if run.key() != "" && len(run.outside) > 0 {
-		run.fails, run.differs = run.blameRealServers(), ""
+		run.fails, run.differs = noVerdict(run.realServers()), ""
 	}
 }
 
@@ -269,14 +264,14 @@ func (x *executor) testOfRuns() testing.TB {
 	return x.root
 }
 
-// firstFiles returns the artifacts of the first run of an input of Live.
+// firstFiles returns the artifacts of the first run of an input in a child process.
 func (x *executor) firstFiles(in input) (files artifacts) {
-	if !gotest.KeepsArtifacts() {
+	if x.procs == nil || !gotest.KeepsArtifacts() {
 		return files
 	}
 	name := filepath.Join(x.procs.dir, fmt.Sprint(gotest.Hash(in.String())))
 	files.Trace = name + ".trace"
-	if !x.deterministic() { // otherwise a failed run is repeated for its timeline
+	if !x.procs.deterministic() { // otherwise a failed run is repeated for its timeline
 		files.Page, files.Title, files.Replay = name+".html", x.name+"/"+in.name, x.replayLine(in)
 	}
 	return files
@@ -289,7 +284,7 @@ func (x *executor) judged(a search.Attempt, run *ran) *search.Outcome {
 		Virtual: time.Duration(run.result.Virtual), Met: run.Met, Killed: run.Killed, Windows: x.windowsOf(a, run), Unchecked: run.unchecked(), Seen: &service.Map{},
 		Exits: run.Repaired.Exits, Overdue: run.Repaired.Overdue, Standstill: run.Repaired.Standstill, AsPlanned: planned == 0 || len(run.struck()) > 0}
 	o.DependsOnTCP, o.Warnings = run.DependsOnTCP, run.Repaired.Outputs
-	if s := run.survey; s != nil && a.Situation != nil {
+	if s := run.Survey; s != nil && a.Situation != nil {
 		o.Seen.Services, o.Seen.Outlasted, o.Missed, o.AsPlanned, o.Misplaced = s.Services, s.Outlasted, s.Missed, !s.Deviates, len(s.Misplaced) > 0
 	} else if run.in.isCase || !o.AsPlanned {
 		why := run.missed()
@@ -299,20 +294,93 @@ func (x *executor) judged(a search.Attempt, run *ran) *search.Outcome {
 	}
 	// Two runs of one seed that differ end the test, with one exception: a pass in the second build only becomes INCOMPLETE. Its author
 	// has run plain go test, and has not asked for runs that repeat.
-	switch isUnsteady := run.differs != "" && (key != "" || !x.twin); {
+	switch isUnsteady := run.differs != "" && (key != "" || !x.procs.isTwin()); {
 	case key == timedOut:
 		o.Result = search.Interrupted
 	case isUnsteady, key == cClient, key == unsimulated, key == noProcess:
 		o.Result = search.Fatal
-	case run.skipped || key == clientLock:
+	case run.Skipped || key == clientLock:
 		o.Result, o.Missed, o.AsPlanned = search.Skipped, "its run was skipped", false
 	case key != "":
 		all := x.mistakesOf(run)
-		o.Result, o.Virtual = search.Fail, max(o.Virtual, time.Duration(run.fails[0].at)) // the run can end without a result
+		o.Result, o.Virtual = search.Fail, max(o.Virtual, time.Duration(run.fails[0].At)) // the run can end without a result
 		o.Failure = search.Failure{Key: key, Mistake: all[0], Further: all[1:], MayHideOthers: run.Broken != "", Unavoidable: run.finding}
 	}
 	if run.endsTest() { // it takes much real time in little virtual time
 		o.Virtual = x.cfg.ShrinkTime / 8
 	}
 	return o
+}
+
+// adoptPace gives the pace to all further runs.
+func (x *executor) adoptPace(p service.Pace) {
+	x.base.pace = time.Duration(p.Effects)
+	x.later(func() {
+		x.t.Helper()
+		for _, text := range p.Notes() {
+			x.t.Log(text)
+		}
+		for _, s := range p.Shortfalls() {
+			x.leaveOut(x.t, s.Subject, s.Text)
+		}
+	})
+}
+
+// windowsOf returns the windows of a run, with kills whose times count as those of its attempt do; see inputFor.
+func (x *executor) windowsOf(a search.Attempt, run *ran) service.Windows {
+	all := run.Windows
+	if a.Own == nil {
+		all.Longest = xslices.Map(all.Longest, func(w service.Window) service.Window { return w.Since(x.start) })
+	}
+	return all
+}
+
+// withWindow gives a replay the window of its sudden kill. Only the run without that kill shows that the work went on after the
+// commit. The search does not get the window, because an accepted mistake would then cover more than its listed situations.
+func (x *executor) withWindow(in input) input {
+	kill := service.Schedule{in.round}.Sudden()
+	if kill == nil || x.procs == nil || !x.repeats() { // a debugger must see only the run that fails
+		return in
+	}
+	plain := in
+	plain.round = in.round.Announced()
+	windows := x.Run(x.ctx, plain.planned()).Windows.Longest
+	in.Window = xslices.Find(windows, func(w *service.Window) bool { return service.WithTime(w.Kill) == service.WithTime(*kill) })
+	return in
+}
+
+// allowWide says which numbers the test has left open. Its own faults and a changed plan are meant for the usual cluster.
+// Only a process of its own keeps a run that relies on these numbers from failing the test.
+func (x *executor) allowWide(s *service.Setting, calm *ran) {
+	c := x.cfg
+	if x.procs == nil || c.Plan != nil || c.RandomConfigs || calm.script.count > 0 {
+		return
+	}
+	s.MayAddBrokers = c.openBrokers
+	s.MayAddPartitions = c.Set["num.partitions"] == "" && !slices.ContainsFunc(c.Topics, func(t topicConfig) bool { return t.Partitions > 0 })
+}
+
+// Overtime implements search.Executor. It needs another process, because the goroutines of such a run never end. Without one, a note
+// counts the overdue stops.
+func (x *executor) Overtime(_ context.Context, a search.Attempt, index int, stop exits.Stop) *exits.Warning {
+	if x.procs == nil {
+		return nil
+	}
+	in := x.inputFor(a)
+	in.Spared = &sparedStop{index, stop.Idle}
+	o := x.repeat(in.attempt, "")
+	if o.Repaired.Hanging != nil && o.starts > 1 && x.procs.deterministic() {
+		x.blameVariablesForStop(in.attempt, stop, o.Repaired.Hanging)
+	}
+	return o.Repaired.Hanging
+}
+
+// feedInputs returns the variations of a feed. The test owns its keys and values, so only timestamps vary. Go tests do not shrink
+// warnings, so each variation has its own situation.
+func feedInputs() []service.Input {
+	list := service.TimeInputs(service.Timestamp)
+	for i, name := range []string{"a timestamp that is out of order", "a timestamp that is late", "a timestamp that is ahead"} {
+		list[i].Situation = name
+	}
+	return list
 }

@@ -57,13 +57,12 @@ func TestRulesFindMutantsThroughAnExternalClient(t *testing.T) {
 		t.Run(fmt.Sprint(x.mutant, x.rules), func(t *testing.T) {
 			cfg := Config{Topics: []Topic{{Name: "orders", Replicas: x.replicas, Set: map[string]string{"min.insync.replicas": "1"}}}}
 			r := newRunner(t.Name(), cfg, x.fn)
-			r.fn = func(c *Cluster) error { x.fn(&LiveCluster{c}); return nil }
 			p, err := r.cfg.plan(1)
 			if err != nil {
 				t.Fatal(err)
 			}
 			p.Mutant = x.mutant
-			r.inBubble(t, attempt{plan: p}, run.RunOptions{BlackBox: true}, artifacts{}, "", func(o outcome) {
+			r.fn.Play(t, r.test, attempt{plan: p}, hooks{Options: run.RunOptions{BlackBox: true}, Done: func(o outcome) {
 				var rules []string
 				for _, v := range o.result.Violations {
 					rules = append(rules, v.Rule)
@@ -71,7 +70,7 @@ func TestRulesFindMutantsThroughAnExternalClient(t *testing.T) {
 				if fmt.Sprint(rules) != x.rules || (x.mutant == "") != (o.key() == "") {
 					t.Errorf("violations %v, want %s: %v", rules, x.rules, o.fails)
 				}
-			})
+			}})
 		})
 	}
 }

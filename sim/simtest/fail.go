@@ -2,39 +2,10 @@ package simtest
 
 import (
 	"fmt"
-	"path"
 	"runtime"
-	"slices"
-	"strings"
 
-	"trial/clock"
 	"trial/internal/escape"
 )
-
-// failure is one failed check. Shrinking looks for a failure with the same key.
-type failure struct {
-	key  string
-	at   clock.Instant
-	text string
-}
-
-// String returns the text with the time after its first line.
-func (f failure) String() string {
-	first, rest, long := strings.Cut(f.text, "\n")
-	if f.at != unknown && f.key != losslessKey { // a loss shows only in the final read
-		first += " (at " + ms(f.at) + ")"
-	}
-	if long {
-		first += "\n" + rest
-	}
-	return first
-}
-
-// Breaks implements verdict.Failure.
-func (f *failure) Breaks() (promise string, round int) { return f.key, 1 }
-
-// ms formats an instant, rounded to milliseconds.
-func ms(at clock.Instant) string { return clock.Ms(at.Ms()).String() }
 
 // Errorf reports a failure; the function continues.
 func (c *Cluster) Errorf(format string, args ...any) { c.fail(c.where(), format, args...) }
@@ -60,7 +31,7 @@ func (c *Cluster) FailNow() {
 func (c *Cluster) Failed() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return len(c.fails) > 0
+	return len(c.log.fails) > 0
 }
 
 // Helper does nothing. Assertion libraries call it. The reported position is always the
@@ -95,14 +66,14 @@ func (c *Cluster) fail(where, format string, args ...any) {
 }
 
 func (c *Cluster) failed(f failure) {
-	c.failIfOver(f.text)
-	c.note(note{Kind: noteFail, At: f.at, Key: f.key, Text: f.text})
+	c.failIfOver(f.Text)
+	c.note(note{Kind: noteFail, At: f.At, Key: f.Key, Text: f.Text})
 }
 
 // failIfOver fails the test itself if the run already has its outcome, which nothing can change any more.
 func (c *Cluster) failIfOver(text string) {
-	if c.over.Load() && c.runner.test != nil && !c.runner.test.Failed() {
-		c.runner.test.Errorf("%s\n  its run had already ended, as in t.Cleanup. Check inside the test function, or in a deferred call", escape.Text(text))
+	if c.over.Load() && c.test.tb != nil && !c.test.tb.Failed() {
+		c.test.tb.Errorf("%s\n  its run had already ended, as in t.Cleanup. Check inside the test function, or in a deferred call", escape.Text(text))
 	}
 }
 
@@ -110,9 +81,6 @@ func (c *Cluster) fatal(where, format string, args ...any) {
 	c.fail(where, format, args...)
 	c.stop()
 }
-
-// misuseKey begins the key of a call that is wrong with any seed, such as a fault with a typo. Such a failure is not stored.
-const misuseKey = "misuse "
 
 func (c *Cluster) misuse(format string, args ...any) {
 	c.misusedAt(c.where(), fmt.Sprintf(format, args...))
@@ -147,33 +115,5 @@ func (c *Cluster) must(err error) {
 func (c *Cluster) judge(err error) {
 	if err != nil {
 		c.stop()
-	}
-}
-
-// locator returns a function that finds the line of the test that called this package.
-// This is the innermost line in the directories of the test, so that assertion
-// libraries are skipped.
-func locator(dirs []string) func() string {
-	self, _, _, _ := runtime.Caller(0)
-	own := runtime.FuncForPC(self).Name() // trial/sim/simtest.locator
-	own = strings.TrimSuffix(own, "locator")
-	return func() string {
-		pcs := make([]uintptr, 64)
-		frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs)])
-		outer := ""
-		for {
-			f, more := frames.Next()
-			at := fmt.Sprintf("%s:%d", path.Base(f.File), f.Line)
-			switch {
-			case strings.HasPrefix(f.Function, own) && !strings.HasSuffix(f.File, "_test.go"):
-			case slices.Contains(dirs, path.Dir(f.File)):
-				return at
-			case outer == "":
-				outer = at
-			}
-			if !more {
-				return outer
-			}
-		}
 	}
 }

@@ -1,10 +1,6 @@
 package simtest
 
-import (
-	"slices"
-
-	"trial/internal/service"
-)
+import "trial/internal/service"
 
 // Faults selects a run's random faults. To test your own code, you usually want Everywhere.
 //
@@ -52,21 +48,3 @@ const (
 	All              = Faults(service.AllFaults) // the same as Budget
 	Unbounded Faults = "unbounded"               // any faults; the checkers compute which losses the configuration allows
 )
-
-func (f Faults) known() bool {
-	return f.hitsWorkers() || slices.Contains([]Faults{NoFaults, Brokers, Budget, All, Unbounded}, f)
-}
-
-func (f Faults) sparesBrokers() bool { return f == Deployments || f == Crashes || f == Network }
-func (f Faults) hitsServices() bool  { return f != NoFaults && f != Brokers }
-
-// hitsWorkers reports whether the faults of services hit the group members and transactional producers of a test without services.
-func (f Faults) hitsWorkers() bool { return f == Everywhere || f.sparesBrokers() }
-
-// kind returns the word of package service, or "" without faults.
-func (f Faults) kind() string {
-	if f.hitsServices() && !f.sparesBrokers() {
-		return service.AllFaults
-	}
-	return string(f)
-}

@@ -42,21 +42,6 @@ type topicUse struct {
 // burstGap is the idle time after which further input counts as a new burst.
 const burstGap = 10 * clock.Second
 
-// attemptOf returns the attempt for a generated plan. Config.FaultsFor and faults from Config.Plan pin the times of its faults.
-func (r *runner) attemptOf(p plan.Plan) attempt {
-	return attempt{plan: p, repeatsFaults: !r.fixedPhase && r.cfg.scenarios == nil && r.cfg.keepsDrawnFaults(p)}
-}
-
-// keepsDrawnFaults reports whether Config.Plan has left the faults of a plan as they were.
-func (c Config) keepsDrawnFaults(p plan.Plan) bool {
-	if c.Plan == nil {
-		return true
-	}
-	c.Plan = nil
-	drawn, _ := c.plan(p.Seed) // it has its faults even if only Config.Plan makes it valid
-	return drawn.Faults.String() == p.Faults.String()
-}
-
 // followWork starts to watch the clients, if the faults of the attempt repeat.
 func (c *Cluster) followWork(a attempt) {
 	if !a.repeatsFaults {
@@ -153,31 +138,4 @@ func (x *faultPhases) repeat(at clock.Instant) {
 		clients.scheduled = at
 	}
 	c.note(note{Kind: notePhase, Faults: xslices.Map(slices.Concat(absolute, ofClients), service.WithTime)})
-}
-
-// unroll replaces the repetition by the faults that it added, so that each can be removed on its own.
-func (s *shrinker) unroll() {
-	if !s.best.repeatsFaults || s.IsOver() {
-		return
-	}
-	a := s.best
-	a.plan, a.repeatsFaults = a.plan.Clone(), false
-	if s.try(a) {
-		return
-	}
-	key := s.best.shrunk() // the passes come here again for each later candidate
-	if _, isKnown := s.repeated[key]; !isKnown && !s.IsOver() {
-		s.repeated[key] = s.r.repeat(s.best, s.found.Key).script.repeated
-	}
-	for _, line := range s.repeated[key] {
-		if err := a.applyPart(line); err != nil {
-			return
-		}
-	}
-	a.plan.Faults = a.plan.Faults.Sorted()
-	if s.try(a) {
-		s.fewer()
-		s.milder()
-		s.singles()
-	}
 }

@@ -13,7 +13,6 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/run"
 )
 
 func sendFor(c *Cluster, shop *Producer, topic string, d time.Duration) {
@@ -38,7 +37,7 @@ func TestBrokerFaultsFollowTheWork(t *testing.T) {
 			failed := ranOf(found)
 			replay := x.inputOf(failed.in.plan.Seed).attempt
 			must(t, replay.applyShrunk(failed.in.shrunk()))
-			if again := x.run(replay, nil, ""); failed.key() != losslessKey || differ(&failed.outcome, &again) != "" {
+			if again := x.repeat(replay, ""); failed.key() != losslessKey || differ(&failed.outcome, &again) != "" {
 				t.Fatalf("failures %v, in the replay %v", failed.fails, again.fails)
 			}
 		})
@@ -93,7 +92,7 @@ func TestWhichFaultsKeepTheirTimes(t *testing.T) {
 		if row.change != nil {
 			row.change(&a)
 		}
-		if o := r.run(a, nil, ""); hasLateFault(o, "") != row.repeats {
+		if o := r.repeat(a, ""); hasLateFault(o, "") != row.repeats {
 			t.Errorf("%s: faults %v", name, o.script.story)
 		}
 	}
@@ -122,7 +121,7 @@ func TestFaultsFollowLateConsumersSteadyInputAndBursts(t *testing.T) {
 		r := newRunner(t.Name(), Config{Topics: orders, Faults: Everywhere}, fn)
 		a := r.inputOf(1).attempt
 		must(t, a.applyShrunk(repeatLine+"; "+fault))
-		if o := r.run(a, nil, ""); !hasLateFault(o, "stop") {
+		if o := r.repeat(a, ""); !hasLateFault(o, "stop") {
 			t.Errorf("%s: faults %v", fault, o.script.story)
 		}
 	}
@@ -139,7 +138,7 @@ func TestFaultsFollowARealClient(t *testing.T) {
 	a := r.inputOf(1).attempt
 	must(t, a.applyShrunk(repeatLine+"; 5s stop n1 for 1s"))
 	var o outcome
-	r.inBubble(t, a, run.RunOptions{}, artifacts{}, "", func(done outcome) { o = done })
+	r.fn.Play(t, r.test, a, hooks{Done: func(done outcome) { o = done }})
 	if !hasLateFault(o, "stop") {
 		t.Errorf("faults %v, failures %v", o.script.story, o.fails)
 	}
@@ -156,7 +155,7 @@ func TestFaultsForConfinesTheFaultsOfServices(t *testing.T) {
 	})
 	in := r.inputOf(1)
 	must(t, in.applyShrunk("1s kill service 1 before call for 1s"))
-	if o := r.run(in.attempt, nil, ""); len(o.struck()) != 1 || hasLateFault(o, "kill") {
+	if o := r.repeat(in.attempt, ""); len(o.struck()) != 1 || hasLateFault(o, "kill") {
 		t.Errorf("faults: %v", o.struck())
 	}
 }

@@ -2,82 +2,19 @@ package simtest
 
 import (
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/report/explain"
 	"trial/internal/service"
-	"trial/internal/service/goprogram"
 	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
-	"trial/internal/service/text"
 	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
-
-// script records the calls of the test function. It also lists which of its faults are
-// left out during shrinking.
-type script struct {
-	calls []methodCall
-	skip  []int // faults of the function, counted from 1
-	count int   // faults of the function so far
-	own   int   // number of the fault of the function that is being injected now, or 0
-	story promise.Faults
-	steps promise.FaultSteps // of the compound faults in story
-	tally tally
-	// repeated are the faults of later fault phases, as lines of a plan.
-	repeated []string
-	// suspects are the faults that the first failure names.
-	suspects promise.Faults
-	// waiting has the faults of the function with a trigger or an injection point: from their own texts to those of the function.
-	waiting map[string]string
-	// instances are those that each K of "service K" has meant.
-	instances map[string][]string
-
-	sizes  []size // chosen so far
-	limits []size // of shrinking
-
-	unbuilt *goprogram.Request // see noteBuild
-}
-
-// size is a number that the function chose, and that shrinking can reduce: "count 2" is the second call of
-// Count, "replicas payments" the number of machines of a service.
-type size struct {
-	what string
-	n    int
-}
-
-func (s *script) call(c *Cluster, format string, args ...any) {
-	c.checkGoroutine()
-	c.note(note{Kind: noteCall, At: c.now(), Text: fmt.Sprintf(format, args...)})
-}
-
-// methodCall is a call of the function or of a service, for the comparison of two runs.
-type methodCall struct {
-	at   clock.Instant
-	text string
-}
-
-func (m methodCall) String() string { return m.at.String() + " " + m.text }
-
-// faultList returns one line for each fault, in the order of the run. A compound fault gets one line for each step.
-func (s *script) faultList(list promise.Faults) string {
-	return strings.TrimPrefix(promise.Steps(s.faultSteps(list)), "\n") + "\n"
-}
-
-func (s *script) faultSteps(list promise.Faults) (steps []explain.Step) {
-	for _, f := range list {
-		for _, x := range text.FaultSteps(s.steps, f) {
-			steps = append(steps, explain.Step{At: x.At, Text: x.Text})
-		}
-	}
-	return steps
-}
 
 // tell notes that a fault has begun.
 func (c *Cluster) tell(at clock.Instant, own int, text string, nodes []string, f faults.Fault) {
@@ -108,7 +45,7 @@ func (c *Cluster) struck(f run.Struck) {
 	if f.Skipped == "" && !f.Ended {
 		c.noteKill(f)
 		c.noteStrike(f)
-		c.tell(f.At, c.script.own, ledger.TextOf(c.clientFaults.occurred(f.Fault)), f.Nodes, f.Fault)
+		c.tell(f.At, c.injecting, ledger.TextOf(c.clientFaults.occurred(f.Fault)), f.Nodes, f.Fault)
 		c.saw.FollowSteps(func(x promise.FaultStep) { c.note(note{Kind: noteStep, Step: &x}) })
 		c.db.disconnect(f)
 		c.followGiven(f)
@@ -120,8 +57,8 @@ func (c *Cluster) struck(f run.Struck) {
 	}
 	missed := f.Fault.Request.Missed
 	f.Fault.Request.Missed = false
-	if f.Skipped != "" && c.script.own == 0 {
-		c.noteUninjected(c.script.waiting[f.Fault.String()])
+	if f.Skipped != "" && c.injecting == 0 {
+		c.noteUninjected(c.waiting[f.Fault.String()])
 	}
 	if waited && !f.Ended && (c.clientFaults.begun || c.isBooked(f.Fault.String())) {
 		c.book(claimOf(ofFault, f.Fault.String(), f.Skipped == "" && !missed, neverCame))
@@ -184,7 +121,7 @@ func (c *Cluster) Fault(line string) bool {
 	c.checkWritten(func() error { return c.checkFault(line) })
 	return c.strike(line, func() error {
 		if f, err := run.ParseFault(line); err == nil && (f.Anchored() || f.Request.When != "") {
-			c.script.waiting[f.String()] = line
+			c.waiting[f.String()] = line
 		}
 		return c.stage.Fault(line)
 	})
@@ -244,7 +181,7 @@ func (c *Cluster) Cut(a, b string) bool {
 		err := c.stage.Cut(a, b)
 		if err == nil {
 			c.byHand()
-			c.tell(at, c.script.own, line, nodes, faults.Fault{Action: faults.Cut})
+			c.tell(at, c.injecting, line, nodes, faults.Fault{Action: faults.Cut})
 		}
 		return err
 	})
@@ -275,7 +212,7 @@ func (c *Cluster) Heal(a, b string) bool {
 //     this while a second fault is active, or after a call without a duration, such as Kill or Cut. To require progress
 //     in those cases, check the effects before Calm.
 func (c *Cluster) Calm() {
-	c.script.call(c, "Calm")
+	c.call("Calm")
 	c.outsideServices("Calm")
 	c.awaitSituation()
 	c.awaitGivenOutage()
@@ -305,7 +242,7 @@ func (c *Cluster) strikeNow(action faults.Action, target string, do func(string)
 		err := do(target)
 		if err == nil {
 			c.byHand()
-			c.tell(at, c.script.own, line, nodes, faults.Fault{Action: action})
+			c.tell(at, c.injecting, line, nodes, faults.Fault{Action: action})
 		}
 		return err
 	})
@@ -313,9 +250,9 @@ func (c *Cluster) strikeNow(action faults.Action, target string, do func(string)
 
 // strike injects a fault of the function, unless shrinking leaves it out.
 func (c *Cluster) strike(line string, do func() error) bool {
-	c.script.call(c, "%s", line)
+	c.call("%s", line)
 	n := c.note(note{Kind: noteOwn})
-	if slices.Contains(c.script.skip, n) {
+	if slices.Contains(c.attempt.skip, n) {
 		return false
 	}
 	took := c.took(c.inject(n, do))
@@ -329,9 +266,9 @@ func (c *Cluster) strike(line string, do func() error) bool {
 // driver does it, because a fault can kill the goroutine that injects it.
 func (c *Cluster) inject(n int, do func() error) (err error) {
 	f := func() {
-		c.script.own = n
+		c.injecting = n
 		err = do()
-		c.script.own = 0
+		c.injecting = 0
 	}
 	if c.thread != nil {
 		c.thread.outside(f)
@@ -349,7 +286,7 @@ func (c *Cluster) inject(n int, do func() error) (err error) {
 
 // undo ends a fault that the function injected.
 func (c *Cluster) undo(line, target string, do func(string) error) bool {
-	c.script.call(c, "%s", line)
+	c.call("%s", line)
 	at, nodes := c.now(), c.find(target)
 	err := c.inject(0, func() error {
 		c.byHand()
@@ -384,4 +321,41 @@ func (c *Cluster) find(target string) []string {
 	c.checkWritten(func() error { return run.CheckTarget(c.stage, target) })
 	nodes, _ := c.stage.Resolve(target)
 	return nodes
+}
+
+func (c *Cluster) kindOf(f faults.Fault, nodes []string) faultKind {
+	k := faultKind{Of: ofClients, Action: string(f.Action)}
+	if f.Action == faults.Hold && f.Class == plan.HeartbeatClass {
+		k.Action += " " + f.Class
+	}
+	if len(nodes) == 0 {
+		k.Of = ofLoad
+	} else if slices.Contains(c.brokers, nodes[0]) {
+		k.Of = ofBrokers
+	}
+	var s service.Setting
+	if len(f.Left) == 0 && len(nodes) > 0 { // as from Cluster.Kill
+		f.Left = []faults.Target{{Node: nodes[0]}}
+	}
+	if k.Of == ofClients && f.Action != faults.Cut {
+		s.Machines = []string{f.Left[0].Node}
+	}
+	k.Family = s.FamilyOf(f)
+	return k
+}
+
+// noteInstances records which instances the numbers in a fault have meant.
+func (c *Cluster) noteInstances(f run.Struck) {
+	for i, t := range targetsOf(f.Fault) {
+		if _, ok := numberOf(t); !ok || f.Ended {
+			continue
+		}
+		nodes := f.Nodes // a service may have started while the fault waited for its injection point
+		if i > 0 || len(f.Fault.Left) > 1 {
+			nodes, _ = c.stage.Resolve(faults.Target{Node: t.Node, Of: t.Of}.String())
+		}
+		if len(nodes) > 0 {
+			c.note(note{Kind: noteInstance, Text: t.Of, Nodes: nodes[:1]})
+		}
+	}
 }

@@ -116,16 +116,6 @@ func (f *feed) sendReserve() time.Duration {
 	return time.Duration(at)
 }
 
-// feedInputs returns the variations of a feed. The test owns its keys and values, so only timestamps vary. Go tests do not shrink
-// warnings, so each variation has its own situation.
-func feedInputs() []service.Input {
-	list := service.TimeInputs(service.Timestamp)
-	for i, name := range []string{"a timestamp that is out of order", "a timestamp that is late", "a timestamp that is ahead"} {
-		list[i].Situation = name
-	}
-	return list
-}
-
 // vary sends the next record now, with another timestamp.
 func (f *feed) vary(v service.Variation) varied {
 	f.latest, f.left = f.left[0], f.left[1:]

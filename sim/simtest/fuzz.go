@@ -19,20 +19,10 @@ import (
 	"trial/sim/simtest/internal/property"
 )
 
-// Fuzz turns a [Run] or [Live] test function into a target for Go's fuzzer:
-//
-//	func FuzzPayments(f *testing.F) { simtest.Fuzz(f, cfg, payments) }
-//
-// An input's number is a seed, with the faults and aimed repeats that it has in Run, and its bytes add up to eight
-// faults. Config.Situations is ignored. Failures are shrunk and saved as in Run. Without -fuzz, go test runs the
-// regression cases, Config.Seeds seeds, and the inputs in testdata/fuzz.
-//
-// On linux/amd64, an input is interesting only if it covers new code in your module, or hits a step of a service with a
-// new kind of fault. A Live function runs in a child process, so the fuzzer gets no coverage feedback from it. The fuzzer
-// also allows only eight seconds per run, and warns about slower ones. Prefer Live with Config.RandomSeeds and SIM_RUNS=10m.
-func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
+// fuzzTest is simtest.Fuzz.
+func fuzzTest(f *testing.F, of *test) {
 	f.Helper()
-	r := newRunner(f.Name(), cfg.guided(), fn)
+	r := runnerOf(of)
 	if err := cmp.Or(r.inputOf(0).err, r.cfg.checkGuided("the fuzzer", "-fuzztime")); err != nil {
 		f.Fatal(escape.Text(err.Error()))
 	}
@@ -44,7 +34,7 @@ func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
 		f.Add(r.seeds.Seed(i), []byte{})
 	}
 	if runDir != "" {
-		f.Fuzz(func(t *testing.T, _ uint64, _ []byte) { r.asChild(t) })
+		f.Fuzz(func(t *testing.T, _ uint64, _ []byte) { serveParent(t, of) })
 		return
 	}
 	defer r.reportTo(f)()
@@ -56,7 +46,7 @@ func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
 		f.Fuzz((&fuzzWorker{executor: x, corpus: corpus, coverage: findCoverage()}).fuzz)
 		return
 	}
-	if startsWorkers && r.live {
+	if startsWorkers && r.cfg.live {
 		fmt.Fprintln(os.Stderr, "simtest: the fuzzer gets no coverage feedback from a *LiveCluster function. To try random faults without the instrumented build, "+
 			"call simtest.Live and run: SIM_SEED=random SIM_RUNS=10m go test -timeout 0")
 	}
@@ -79,8 +69,8 @@ func (x *executor) decode(seed uint64, choices []byte, isStored bool) []input {
 
 // allowF lets the function report to the testing.F, the only test that it has. Inside a fuzz target that would panic.
 func (r *runner) allowF() {
-	if common := fieldOf(r.test, "common"); common.IsValid() {
-		for _, owner := range []any{r.test, common.Addr().Interface()} { // each has such a field
+	if common := fieldOf(r.tb, "common"); common.IsValid() {
+		for _, owner := range []any{r.tb, common.Addr().Interface()} { // each has such a field
 			*cmp.Or(property.Field[bool](owner, "inFuzzFn"), new(bool)) = false
 		}
 	}
@@ -147,15 +137,15 @@ func (w *fuzzWorker) fuzz(t *testing.T, seed uint64, choices []byte) {
 		w.procs.deadline = time.Now().Add(fuzzerPatience)
 	}
 	quick := in.attempt
-	quick.screened = !in.twice && w.mayScreen()
-	quick.hasty = quick.screened && !w.live
+	quick.Screened = !in.twice && w.mayScreen()
+	quick.Hasty = quick.Screened && !w.cfg.live
 	o := w.once(t, quick)
 	if o.Screened && (o.key() != "" || o.CutShort > 0) && !o.endsTest() { // the fuzzer may end before the next input
 		o = w.once(t, in.attempt)
 	}
-	leave := func(suffix string) { gotest.Leave(t, in.text(escape.Text(o.fails[0].text)), suffix) }
+	leave := func(suffix string) { gotest.Leave(t, in.text(escape.Text(o.fails[0].Text)), suffix) }
 	switch key := o.key(); {
-	case key == clientLock || o.skipped:
+	case key == clientLock || o.Skipped:
 	case key == timedOut:
 		leave(slowSuffix)
 	case w.isFinding(in.attempt, &o, func(control attempt) outcome { return w.once(t, control) }):
@@ -183,7 +173,7 @@ func (w *fuzzWorker) addPass(t *testing.T, in input, o *outcome) {
 		return
 	}
 	if next, ok := w.followUp(&ran{in: in, outcome: *o}); ok {
-		next.in.recordsSteps = false
+		next.in.RecordsSteps = false
 		w.pending = append(w.pending, input{attempt: next.in.attempt})
 	}
 	w.aimer.addSeed(in, o, max(share(in.index), 100))                  // the user has asked for a long search
@@ -224,7 +214,7 @@ func (x *executor) repeatLeft(f *testing.F, name string, hasFailed bool) {
 	}
 	in := x.inputFor(input{attempt: a}.planned())
 	quick := in.attempt
-	quick.hasty = hasFailed && !r.live // the worker has waited in full
+	quick.Hasty = hasFailed && !r.cfg.live // the worker has waited in full
 	o := r.once(f, quick)
 	r.nameUnsimulated(f, a, &o)
 	if r.isFinding(a, &o, func(control attempt) outcome { return r.once(f, control) }) {

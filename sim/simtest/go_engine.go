@@ -7,6 +7,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"testing"
 
 	"trial/engine"
 	"trial/engine/kafka"
@@ -87,3 +88,43 @@ func (g GoEngine) program(own kafka.Config, all []kafka.Config) engine.Program {
 }
 
 func peerOf(c kafka.Config) Peer { return Peer{c.NodeID, c.Listeners.Client, c.Listeners.Controller} }
+
+// Engine replaces Trial's brokers in [Run]. Use a [GoEngine], or Apache Kafka from package
+// trial/sim/simtest/realbroker. Live doesn't accept an engine; use "simrun try --engine" instead.
+//
+// Trial sees only the network traffic and disks of such brokers, so:
+//
+//   - It checks your guarantees, and the invariants that need nothing more. Failures and -v list the unchecked
+//     invariants.
+//   - It skips random faults that the engine doesn't support, such as injected request errors and late timers. The test
+//     fails if it injects such a fault itself, or configures users, ACLs, quotas or a mutant.
+//   - Without log files in Kafka's format (GoEngine.KRaft), it can't tell which losses are allowed when several brokers
+//     lose power. With the durability "isr" it then rejects Unbounded, and may report such a loss after faults that you
+//     inject.
+//
+// Replay commands, SIM_PLAN and regression cases run on the engine in the Config; a file never selects an engine.
+type Engine interface {
+	// Load returns the engine for a plan, or nil for Trial's own. A test need not call it.
+	Load() (*plan.Engine, error)
+}
+
+// CheckEngine tests a broker implementation. It runs the generated plans of "simrun run", which bring their own topics,
+// clients and faults, on cfg.Engine:
+//
+//	simtest.CheckEngine(t, simtest.Config{Engine: realbroker.Engine("broker.yaml")})
+//
+// Each invocation uses fresh seeds, three by default. Each seed picks one of the given scenarios, such as "core" (the
+// default) or "power". The first failure ends the test. It is shrunk, explained, and saved in testdata/simtest, and
+// later invocations run it first. SIM_SEED, SIM_RUNS and SIM_PLAN work as they do for [Run]. The test also fails if the
+// broker advertises a feature that doesn't work, except when replaying with SIM_PLAN.
+//
+// Known failures are read from trial-mistakes.yaml next to the engine description, or next to the test for a
+// [GoEngine]. The -v flag prints the broker's differences from Kafka, what was skipped, and a failure's full event
+// history. The -artifacts flag keeps the nodes' output and a file for "simrun accept".
+//
+// CheckEngine reads these Config fields: Engine, Brokers, Set, Faults (Budget or Unbounded), FaultsFor, Seeds,
+// SeedsFor, WantCode, WantFailure, ShrinkRuns and Plan.
+func CheckEngine(t *testing.T, cfg Config, scenarios ...string) {
+	t.Helper()
+	checkEngine(t, cfg.internal(), scenarios)
+}

@@ -80,7 +80,7 @@ type GroupConsumer struct {
 // topics.
 func (c *Cluster) GroupConsumer(name, group, topic string, change ...func(*GroupConfig)) *GroupConsumer {
 	defer c.own()()
-	c.script.call(c, "GroupConsumer %s of group %s, topic %s", name, group, topic)
+	c.call("GroupConsumer %s of group %s, topic %s", name, group, topic)
 	c.newClient(name)
 	var topics []string
 	g, err := c.stage.GroupConsumer(name, group, []string{topic}, append(watchDurations(c, change), func(cfg *GroupConfig) {
@@ -126,7 +126,7 @@ func (g *GroupConsumer) Records() []Record {
 // The next owner gets these records again, unless OnRevoked commits them.
 func (g *GroupConsumer) Commit() *Operation {
 	defer g.c.own()()
-	g.c.script.call(g.c, "%s commits", g.g.Name())
+	g.c.call("%s commits", g.g.Name())
 	g.c.noteStep()
 	g.c.noteCommit()
 	return g.c.operation(g.g.Commit())
@@ -136,7 +136,7 @@ func (g *GroupConsumer) Commit() *Operation {
 // it after aborting a transaction.
 func (g *GroupConsumer) SeekToCommitted() *Operation {
 	defer g.c.own()()
-	g.c.script.call(g.c, "%s seeks to its committed offsets", g.g.Name())
+	g.c.call("%s seeks to its committed offsets", g.g.Name())
 	return g.c.operation(g.g.SeekToCommitted())
 }
 
@@ -144,7 +144,7 @@ func (g *GroupConsumer) SeekToCommitted() *Operation {
 // The process keeps running.
 func (g *GroupConsumer) Restart() {
 	defer g.c.own()()
-	g.c.script.call(g.c, "%s creates a new consumer", g.g.Name())
+	g.c.call("%s creates a new consumer", g.g.Name())
 	g.pollErr = nil
 	g.g.Restart()
 }

@@ -76,7 +76,7 @@ func TestANewGroupStartsAtTheEnd(t *testing.T) {
 		c.AwaitWithin(time.Minute, late.HasAllOf(shop))
 		return nil
 	})
-	if len(o.fails) == 0 || !strings.Contains(o.fails[0].text, "10 are missing; late skipped the first records of orders-") || !strings.Contains(o.fails[0].text, "auto.offset.reset is latest") {
+	if len(o.fails) == 0 || !strings.Contains(o.fails[0].Text, "10 are missing; late skipped the first records of orders-") || !strings.Contains(o.fails[0].Text, "auto.offset.reset is latest") {
 		t.Errorf("the failures are %v", o.fails)
 	}
 }
@@ -166,7 +166,7 @@ func TestWrongUseOfGroupsAndTransactions(t *testing.T) {
 		`Send of a: no transaction is open`: func(c *Cluster) { c.TransactionalProducer("a", "t").Send("orders", "", "v") },
 	} {
 		_, _, o := try(t, Config{Topics: orders, Idle: true}, func(c *Cluster) error { fn(c); return nil })
-		if len(o.fails) == 0 || !regexp.MustCompile(`^groups_test.go:\d+: .*`+want).MatchString(o.fails[0].text) {
+		if len(o.fails) == 0 || !regexp.MustCompile(`^groups_test.go:\d+: .*`+want).MatchString(o.fails[0].Text) {
 			t.Errorf("the failures are %v, want %s", o.fails, want)
 		}
 	}

@@ -31,7 +31,7 @@ func allocatedBy(t *testing.T, topics, partitions, consumers int) uint64 {
 	}))
 	runtime.ReadMemStats(&after)
 	if len(o.fails) > 0 {
-		t.Fatal(o.fails[0].text)
+		t.Fatal(o.fails[0].Text)
 	}
 	return after.TotalAlloc - before.TotalAlloc
 }
@@ -52,7 +52,7 @@ func TestWorkIsLinearInPartitionsTopicsAndConsumers(t *testing.T) {
 
 func TestShrinkingIsLimitedWithManyPartitions(t *testing.T) {
 	for partitions, runs := range map[int]int{200: 100, 400: 50, 5000: 20} {
-		cfg := Config{Topics: []Topic{{Name: "orders", Partitions: partitions}}}.withDefaults()
+		cfg := Config{Topics: []Topic{{Name: "orders", Partitions: partitions}}}.ofRun()
 		if cfg.ShrinkRuns != runs || cfg.minimizes != (partitions == 200) {
 			t.Errorf("%d partitions: %d runs, minimizes: %v", partitions, cfg.ShrinkRuns, cfg.minimizes)
 		}

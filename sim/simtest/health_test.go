@@ -11,7 +11,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/internal/service/promise"
-	"trial/sim/cluster/run"
 )
 
 // restless charges each order, and calls after for each batch.
@@ -127,11 +126,11 @@ func underFaults(t *testing.T, faults string, fn func(*LiveCluster)) (got promis
 	if err := in.applyShrunk("situation " + faults); err != nil {
 		t.Fatal(err)
 	}
-	r.inBubble(t, in.attempt, run.RunOptions{}, artifacts{}, "", func(o outcome) {
+	r.fn.Play(t, r.test, in.attempt, hooks{Done: func(o outcome) {
 		if o.key() != "" {
 			got = r.mistakesAt(&o, o.key())[0].Kind
 		}
-	})
+	}})
 	return got
 }
 

@@ -7,12 +7,10 @@ import (
 	"sync"
 	"testing"
 
-	"trial/faults"
 	"trial/internal/escape"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/run"
 )
 
 // ignoredInput collects what the user wrote, but the runs of a test didn't honour: settings that aren't simulated, and
@@ -23,14 +21,6 @@ type ignoredInput struct {
 	written []string          // the faults from Config.Plan or SIM_PLAN, see faultKey
 	fired   []string          // those that fired in some run
 	why     map[string]string // why a fault didn't fire in its latest run
-}
-
-// faultKey identifies a fault of a plan. A trigger replaces a fault's time when it fires.
-func faultKey(f faults.Fault) string {
-	if f.Anchored() {
-		f.At = 0
-	}
-	return f.When() + " " + f.String()
 }
 
 // watching wraps Config.Plan, to learn what it adds to a plan.
@@ -97,32 +87,6 @@ func (r *runner) printIgnored(t testing.TB) {
 			t.Log("note: " + escape.Text(n.Text))
 		} else {
 			fmt.Fprintf(os.Stderr, "note: %s: %s\n", r.name, escape.Text(n.Text))
-		}
-	}
-}
-
-// noteSettings records which of the configs that a test sets during its run aren't simulated.
-func (c *Cluster) noteSettings(list ...plan.Setting) {
-	defer c.own()()
-	p := c.stage.Plan()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, s := range list {
-		if text := plan.SettingNote(&p, s); text != "" {
-			c.seen.SettingNotes = xslices.AppendNew(c.seen.SettingNotes, text)
-		}
-	}
-}
-
-// noteUnfired records the faults of the plan that had no effect in a finished run.
-func (c *Cluster) noteUnfired() {
-	c.seen.Unfired = map[string]string{}
-	for _, s := range run.Unfired(c.stage) {
-		c.seen.Unfired[faultKey(s.Fault)] = s.Skipped
-	}
-	if !c.clientFaults.begun {
-		for _, f := range c.clientFaults.list {
-			c.seen.Unfired[faultKey(f)] = "no service had started"
 		}
 	}
 }

@@ -52,9 +52,9 @@ func (r *runner) inputOf(seed uint64) input {
 
 // asSeed gives an input the checks and the aimed repeats of the seed with an index, whoever has chosen it.
 func (r *runner) asSeed(in input, i int) input {
-	in.twice, in.aims, in.aimsAtMargin = i == 0 || !r.live && isSampled(i), true, !r.live && i == 1
+	in.twice, in.aims, in.aimsAtMargin = i == 0 || !r.cfg.live && isSampled(i), true, !r.cfg.live && i == 1
 	in.isSeed, in.index, in.hasRepeats = true, i, in.err == nil && r.mayAim(in.attempt)
-	in.recordsSteps = in.hasRepeats && len(in.plan.Faults) > 0 && (i < firstSeeds || i%8 == 0 || gotest.IsFuzzWorker())
+	in.RecordsSteps = in.hasRepeats && len(in.plan.Faults) > 0 && (i < firstSeeds || i%8 == 0 || gotest.IsFuzzWorker())
 	return in
 }
 
@@ -62,11 +62,6 @@ func (r *runner) asSeed(in input, i int) input {
 func (in input) withRound(name string, round service.Round) input {
 	in.name, in.round, in.plan.Faults = name, round, nil
 	return in
-}
-
-// variables returns those that select an attempt, whatever faults its seed has.
-func (a attempt) variables() string {
-	return gotest.ShrunkVariables(a.plan.Seed, a.shrunk())
 }
 
 // replayed returns the input of a replay line, if the environment has one.
@@ -115,3 +110,13 @@ func (in input) planned() search.Attempt {
 
 // replayLine returns the command that repeats an input.
 func (r *runner) replayLine(in input) string { return r.line(cmp.Or(in.replay, in.variables())) }
+
+// attemptOf returns the attempt for a generated plan. Config.FaultsFor and faults from Config.Plan pin the times of its faults.
+func (r *runner) attemptOf(p plan.Plan) attempt {
+	return attempt{plan: p, repeatsFaults: !r.cfg.fixedPhase && r.cfg.scenarios == nil && r.cfg.keepsDrawnFaults(p)}
+}
+
+func selectSeeds(t testing.TB, cfg config) gotest.Seeds {
+	t.Helper()
+	return gotest.SelectSeeds(t, cfg.Seeds, cfg.SeedsFor, cfg.RandomSeeds)
+}

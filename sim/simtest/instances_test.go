@@ -26,7 +26,7 @@ func services(names ...string) func(*Cluster) error {
 func TestARegressionCaseKeepsItsInstance(t *testing.T) {
 	r, a, _ := try(t, oneBroker, services("stock"))
 	must(t, a.applyShrunk("1s cut service 4 | rest for 1s; 3s kill service 1 for 1s"))
-	first := r.run(a, nil, "")
+	first := r.repeat(a, "")
 	a.plan.Faults = first.script.byName(a.plan.Faults)
 	stored, err := parsePlan(r.caseText(a))
 	must(t, err)
@@ -34,8 +34,8 @@ func TestARegressionCaseKeepsItsInstance(t *testing.T) {
 		t.Fatal(got)
 	}
 	for want, fn := range map[string]func(*Cluster) error{"": services("audit", "stock"), "no longer starts stock-2": services("store")} {
-		r.fn = fn
-		run := &ran{in: input{attempt: stored}, outcome: r.run(stored, nil, "")}
+		r.fn = steppedFunction(fn)
+		run := &ran{in: input{attempt: stored}, outcome: r.repeat(stored, "")}
 		if why := run.missed(); !strings.Contains(why, want) || (why == "") != (want == "") {
 			t.Errorf("got %q, want %q", why, want)
 		}
@@ -45,7 +45,7 @@ func TestARegressionCaseKeepsItsInstance(t *testing.T) {
 func TestANumberedCaseIsAimedAtOtherServicesAndReportsAMiss(t *testing.T) {
 	r, a, _ := try(t, oneBroker, services("audit", "stock"))
 	must(t, a.applyShrunk("1s pause service 2 for 1s; 2s kill service 2 after call for 1s"))
-	run := &ran{in: input{attempt: a}, outcome: r.run(a, nil, "")}
+	run := &ran{in: input{attempt: a}, outcome: r.repeat(a, "")}
 	if why := run.missed(); !strings.Contains(why, "kill service 2 after call") {
 		t.Errorf("got %q", why)
 	}

@@ -44,7 +44,7 @@ func TestAStoppedBrokerWaitsForItsSessionUnlessTheSettingEndsIt(t *testing.T) {
 func TestNoSettingOfTrialIsOnByDefault(t *testing.T) {
 	for _, faults := range []Faults{NoFaults, Everywhere, Crashes, Network, Brokers, Budget, Unbounded} {
 		for seed := range uint64(20) {
-			cfg := Config{Topics: plainTopic, Faults: faults, services: seed%2 == 0, RandomConfigs: seed%4 > 1}.withDefaults()
+			cfg := Config{Topics: plainTopic, Faults: faults, RandomConfigs: seed%4 > 1}.internal().withDefaults(seed%2 == 0)
 			p, err := cfg.plan(seed)
 			if err != nil {
 				t.Fatal(err)
@@ -75,11 +75,11 @@ func TestOnlyAnOldRegressionCaseRestartsBrokersQuickly(t *testing.T) {
 			t.Fatal(err)
 		}
 		c.cfg.Topics = plainTopic
-		a, err := (&runner{cfg: c.cfg.withDefaults()}).readStored(file)
+		a, err := newRunner("", c.cfg, send).readStored(file)
 		if got := a.plan.Setting(configs.ShutdownEndsSession); err != nil || got != c.want {
 			t.Errorf("plan %s with faults %q and %v: got %q and %v, want %q", c.version, c.cfg.Faults, c.cfg.Set, got, err, c.want)
 		}
-		replay := (&runner{cfg: c.cfg.withDefaults()}).inputOf(a.plan.Seed)
+		replay := newRunner("", c.cfg, send).inputOf(a.plan.Seed)
 		if err := replay.applyShrunk(a.shrunk()); err != nil || replay.plan.String() != a.plan.String() {
 			t.Errorf("the replay line %q selects another run: %v", a.shrunk(), err)
 		}

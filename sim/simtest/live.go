@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/internal/phrase"
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/internal/service/sequence"
@@ -216,7 +217,7 @@ func (c *LiveCluster) Dial(network, addr string) (net.Conn, error) {
 //     failure. With SIM_PROCESS=same there is no second run, so every fake looks like a buffer.
 func (c *LiveCluster) Service(name string, replicas int, run func(ctx context.Context, m *Machine) error) *Service {
 	n := c.size(copiesKey+" "+name, replicas)
-	c.script.call(c.Cluster, "Service %s with %d replicas", name, n)
+	c.call("Service %s with %d replicas", name, n)
 	s := c.live.b.Service(name, n, c.followStarts(run))
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -237,16 +238,13 @@ type live struct {
 	once   sync.Once
 	over   atomic.Bool // the run has ended, so only the runner uses the simulation
 
-	survey      *survey
-	measured    service.Pace // see measurePace
-	overtime    *overtime    // nil unless the run examines a stop
-	probe       *probe
-	ends        []processEnd // the owner of the simulation uses them
-	hasFiles    func() bool
-	disks       sync.Map          // from the name of a machine to its *process.Disk
-	trace       string            // the path of the trace, or ""
-	mains       map[string]string // see mainGoroutine
-	stacksBelow func(main string) []string
+	survey   *survey
+	measured service.Pace // see measurePace
+	overtime *overtime    // nil unless the run examines a stop
+	ends     []processEnd // the owner of the simulation uses them
+	hasFiles func() bool
+	disks    sync.Map // from the name of a machine to its *process.Disk
+	mains    sync.Map // see mainGoroutine
 
 	counts atomic.Int64 // calls of Count
 }
@@ -300,32 +298,41 @@ func (s *lockedSource) Uint64() uint64 {
 	return s.src.Uint64()
 }
 
-// inBubble runs an attempt in a bubble of this process. It calls done with the outcome before the goroutines
-// of the test and its services have ended.
-func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, files artifacts, want string, done func(outcome)) {
+// liveFunction is the test function of Live.
+type liveFunction func(*Cluster) error
+
+// TakeMessages leaves that to each run.
+func (liveFunction) TakeMessages(testing.TB) (undo func()) { return func() {} }
+
+// Play runs an attempt in a bubble.
+func (fn liveFunction) Play(tb testing.TB, r *test, a attempt, h hooks) {
+	t, hasT := tb.(*testing.T)
+	if !hasT { // a bubble needs one
+		h.Done(outcome{})
+		return
+	}
+	opts := h.Options
 	noDeadline := r.cfg.Situations != "" && a.round.LiftsDeadline()
 	a.plan, a.round = a.shapedPlan(), a.round.WithoutShape()
-	rec := files.record(&opts)
-	opts.Margin, opts.Screened = true, a.screened
-	cfg := bubble.Config{Plan: a.plan, Options: opts, Patience: r.cfg.Patience, Clock: r.clock, InOrder: a.inOrder, OwnProcess: runDir != ""}
+	rec := newRecorder(a.Files, &opts)
+	opts.Margin, opts.Screened = true, a.Screened
+	cfg := bubble.Config{Plan: a.plan, Options: opts, Patience: r.cfg.Patience, Clock: h.Clock, InOrder: a.inOrder, OwnProcess: runDir != ""}
 	cfg.Limit = time.Hour + 2*lengthOf(a.round) + 16*a.pace + sequence.LastWait + promise.LongestLoopWatch // for the faults, and for the waits after them
-	if r.sink != nil {
-		cfg.OnRealDial = func(address string) { r.sink(note{Kind: noteOutside, Text: address}) }
+	if h.Note != nil {
+		cfg.OnRealDial = func(address string) { h.Note(note{Kind: noteOutside, Text: address}) }
 	}
-	c := r.cluster(a)
+	c := newCluster(r, a, h)
 	c.noDeadline = noDeadline
 	cfg.OnOverdue, cfg.OnEnd = c.noteOverdue, c.noteEnd
-	probe := r.newProbe(a.probe)
-	if probe != nil && probe.Erasure != nil { // also a run that fails reports them
-		c.seen.Examined = probe.Survivors
+	if c.probe = newProbe(r.userCode, a.Probe); c.probe != nil && c.probe.Erasure != nil { // also a run that fails reports them
+		c.seen.Examined = c.probe.Survivors
 	}
 	bubble.Open(t, cfg, func(_ *testing.T, b *bubble.Cluster, err error) {
 		if err != nil {
-			done(outcome{fails: []failure{{key: "config", text: err.Error()}}})
+			h.Done(failedWith("config", 0, err.Error()))
 			return
 		}
-		c.live = &live{b: b, halt: make(chan struct{}), overtime: newOvertime(a.spared), probe: probe, hasFiles: sync.OnceValue(hasFiles),
-			mains: map[string]string{}, stacksBelow: r.stacksBelow, trace: files.Trace}
+		c.live = &live{b: b, halt: make(chan struct{}), overtime: newOvertime(a.Spared), hasFiles: sync.OnceValue(hasFiles)}
 		c.live.ctx, c.live.cancel = context.WithCancel(b.Context())
 		c.rng = rand.New(&lockedSource{src: rand.NewPCG(a.plan.Seed, 1)})
 		_ = b.Do(func(s *cluster.Stage) {
@@ -333,7 +340,7 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 			c.park()
 			s.OnFault(c.struck)
 			c.saw = promise.Watch(s)
-			c.saw.Rerun = a.rerun
+			c.saw.Rerun = a.Rerun
 			c.watchLoops()
 			c.saw.Pace.Effects = a.pace
 			a.round = c.chooseTimeouts(a)
@@ -341,31 +348,32 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 			c.followWork(a)
 			rec.beforeCrash(c, a.plan)
 		})
-		o := r.play(t, c, want, r.beginCase())
+		o := fn.playIn(t, c)
 		rec.write(c, a.plan, &o)
-		done(o)
+		h.Done(o)
 	})
 }
 
-// play runs the function and the checkers.
-func (r *runner) play(t *testing.T, c *Cluster, want string, endCase func(*Cluster)) outcome {
-	o := outcome{live: true}
+// playIn runs the function and the checkers.
+func (fn liveFunction) playIn(t *testing.T, c *Cluster) outcome {
+	o, r, endCase := outcome{live: true}, c.test, c.beginCase()
+	var survey *survey
 	ofTest, ofCase := laterCleanups(t), func() []func() { return nil }
 	if r.drawn != nil {
 		ofCase = laterCleanups(r.drawn.Rapid)
 	}
-	defer divertMessages(r.test, c.takeInLive)()
+	defer divertMessages(r.tb, c.takeInLive)()
 	c.form()
 	if !c.Failed() && c.ended() == nil {
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
-			c.play(r.fn)
+			c.play(fn)
 		}()
 		select {
 		case <-done:
-			o.skipped = t.Skipped()
-			if o.skipped {
+			o.Skipped = t.Skipped()
+			if o.Skipped {
 				break
 			}
 			if !c.exit.returned && !c.exit.stopped.Load() && c.exit.panicked == nil {
@@ -374,45 +382,46 @@ func (r *runner) play(t *testing.T, c *Cluster, want string, endCase func(*Clust
 			}
 			c.endProbe()
 			c.ending()
-			o.survey = c.live.survey
+			survey = c.live.survey
 			if c.exit.panicked != nil {
-				_, o.stack = r.shorten(panicFrames(string(c.exit.trace)))
+				_, c.seen.Stack = r.shorten(panicFrames(string(c.exit.trace)))
 			}
 		case <-c.live.overtime.begins():
-			return outcome{live: true, seen: seen{Repaired: repaired{Hanging: r.judgeStop(c)}}}
+			return outcome{live: true, seen: seen{Repaired: repaired{Hanging: c.judgeStop()}}}
 		case <-c.live.halt:
 		case <-c.live.b.Context().Done():
 		}
 	}
 	c.cleanUp(append(ofTest(), ofCase()...))
-	if t.Failed() && (!c.Failed() || c.tolerance != nil) {
+	if t.Failed() && (!c.Failed() || c.attempt.Tolerance != nil) {
 		c.failedWithoutMessage()
 	}
-	if endCase(c); o.skipped || c.seen.Discarded {
-		return outcome{skipped: true, seen: seen{Draws: c.seen.Draws}}
+	if endCase(); o.Skipped || c.seen.Discarded {
+		return outcome{seen: seen{Skipped: true, Draws: c.seen.Draws}}
 	}
-	if want == "" || !c.Failed() || c.fails[0].key != want {
+	if want := c.attempt.EndsAt; want == "" || !c.Failed() || c.log.fails[0].Key != want {
 		if runDir == "" {
 			c.live.b.StopServices() // this process goes on
 		}
 		o.result = c.live.b.Finish().Result
 		c.live.over.Store(true)
-		o.written = c.stage.Written()
+		c.seen.Written = c.stage.Written()
 		c.verdict(&o.result)
 		if err := c.ended(); err != nil && !c.Failed() { // a program cannot continue
 			c.failed(failure{"program", c.now(), err.Error()})
 		}
-		c.bookTraffic(o.written > 0, "no record was written")
+		c.bookTraffic(c.seen.Written > 0, "no record was written")
 		c.surveyServices()
 		c.noteOldRequests()
 	}
 	for _, s := range c.services {
-		o.tellEnds(s, c.Failed())
+		c.tellEnds(s)
 		c.noteExits(s)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	o.fails, o.script, o.lines, o.seen = c.fails, c.script, c.lines, c.seen
+	o.journal, o.seen = c.log, c.seen
+	o.Survey = survey
 	return o
 }
 
@@ -425,7 +434,7 @@ func (c *LiveCluster) Count(n int) int {
 // size returns a number that the function chooses, or the smaller one of a shrunk attempt.
 func (c *LiveCluster) size(what string, n int) int {
 	c.note(note{Kind: noteSize, Text: what, Size: n})
-	for _, z := range c.script.limits {
+	for _, z := range c.attempt.sizes {
 		if z.what == what {
 			return min(n, z.n)
 		}
@@ -437,21 +446,22 @@ func (c *LiveCluster) size(what string, n int) int {
 const fewExits = 5
 
 // tellEnds adds what a report must say about a service.
-func (o *outcome) tellEnds(s hosted, failed bool) {
-	if p, ok := s.(*bubble.Program); ok && failed { // first, because a report has only the last lines, and must not lose a panic
+func (c *Cluster) tellEnds(s hosted) {
+	o := &c.seen
+	if p, ok := s.(*bubble.Program); ok && c.Failed() { // first, because a report has only the last lines, and must not lose a panic
 		lines := p.Output()
-		o.ends = append(o.ends, lines[max(len(lines)-fewLines, 0):]...)
+		o.Ends = append(o.Ends, lines[max(len(lines)-fewLines, 0):]...)
 	}
 	exits := s.Exits()
 	for _, e := range exits[:min(len(exits), fewExits)] {
 		if e.Err != nil {
-			o.ends = append(o.ends, fmt.Sprintf("%s  %s exited: %v", ms(clock.Instant(e.At)), e.Machine, withCause(e.Err)))
+			o.Ends = append(o.Ends, fmt.Sprintf("%s  %s exited: %v", ms(clock.Instant(e.At)), e.Machine, withCause(e.Err)))
 		}
 	}
 	if n := len(exits) - fewExits; n > 0 {
-		o.ends = append(o.ends, fmt.Sprintf("%s exited %s", s.Name(), count(n, "more time")))
+		o.Ends = append(o.Ends, fmt.Sprintf("%s exited %s", s.Name(), phrase.Count(n, "more time")))
 	}
 	if s, ok := s.(*Service); ok {
-		o.ends = append(o.ends, s.Warnings()...)
+		o.Ends = append(o.Ends, s.Warnings()...)
 	}
 }

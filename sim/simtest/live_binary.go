@@ -30,50 +30,45 @@ const (
 	plainProcess = "plain" // in processes of the test's own binary, without a second build
 )
 
-// deterministic reports whether a seed gives the same run in every process.
-func (r *runner) deterministic() bool { return process.CanKill || r.twin }
+// isTwin reports whether the runs have the deterministic runtime, and this process has not. It accepts nil.
+func (p *processes) isTwin() bool { return p != nil && p.twin }
+
+// deterministic reports whether a seed gives the same run in every process. It accepts nil.
+func (p *processes) deterministic() bool { return process.CanKill || p.isTwin() }
 
 const withoutRuntime = "Pauses and kills do not stop goroutines (a killed process loses only its network and its Effects), " +
 	"and failures are neither shrunk nor replayed exactly"
 
-// weakRuntime is the subject of that shortfall.
-const weakRuntime = "deterministic runtime"
-
 const needsDialler = ". Clients need m.DialContext"
 
-// prepare chooses the binary for the runs of Live.
-func (r *runner) prepare(t testing.TB) {
+// newProcesses chooses the binary for the runs of Live. It returns nil if they must happen in this process. gap says what they lack, or is "".
+func newProcesses(t testing.TB, x *test) (p *processes, gap string) {
 	t.Helper()
 	exe, err := os.Executable()
+	p = &processes{test: x, exe: exe}
 	switch word := os.Getenv(envProcess); {
-	case !r.live || r.cfg.check() != nil: // a wrong config must not wait for the build
-		return
 	case word != "" && word != sameProcess && word != plainProcess:
 		t.Fatalf("%s=%q: use %s or %s, or leave it empty", envProcess, word, sameProcess, plainProcess)
 	case err != nil || word == sameProcess || debugged():
-		r.prepareHere(t)
-		return
+		return nil, gapOfThisProcess()
 	case process.CanKill:
 	case word == plainProcess:
-		r.leaveOut(t, weakRuntime, envProcess+"=plain selects the standard Go runtime. "+withoutRuntime+needsDialler)
+		gap = envProcess + "=plain selects the standard Go runtime. " + withoutRuntime + needsDialler
 	default:
-		twin, err := buildTwin(t)
-		if err != nil {
-			r.leaveOut(t, weakRuntime, fmt.Sprintf("the test used the standard Go runtime, because the deterministic one cannot be built: %v. %s", err, withoutRuntime+needsDialler))
-			r.unbuilt = err
-			break
+		if exe, p.unbuilt = buildTwin(t); p.unbuilt != nil {
+			gap = fmt.Sprintf("the test used the standard Go runtime, because the deterministic one cannot be built: %v. %s", p.unbuilt, withoutRuntime+needsDialler)
+		} else {
+			p.exe, p.twin = exe, true
 		}
-		exe, r.twin = twin, true
 	}
 	testcache.Avoid() // go test does not see the files and variables that other processes read
-	r.procs = r.newProcesses(t, exe)
+	p.dir, p.deadline = t.TempDir(), gotest.EndOfRuns(t)
+	return p, gap
 }
 
-// prepareHere tells what runs in the process of the test lack.
-func (r *runner) prepareHere(t testing.TB) {
-	t.Helper()
+func gapOfThisProcess() string {
 	if process.CanKill {
-		return
+		return ""
 	}
 	text := "the runs share the test's process, and use the standard Go runtime. " + withoutRuntime
 	redirected := debugged() && process.RedirectDials()
@@ -86,7 +81,7 @@ func (r *runner) prepareHere(t testing.TB) {
 			text += ". For the exact run, give the debugger these build flags: " + escape.ShellLine(flags)
 		}
 	}
-	r.leaveOut(t, weakRuntime, text)
+	return text
 }
 
 // builds lets parallel tests share one build. After an error no other one begins.

@@ -6,9 +6,6 @@ import (
 	"strings"
 )
 
-// cClient is the key of a run with a Kafka client that is written in C. It says nothing about the user's code.
-const cClient = "cgo"
-
 const cClientText = "simtest.Live cannot run confluent-kafka-go or another client that uses librdkafka through cgo: " +
 	"C code has threads, sockets and a clock of its own, outside the simulation. " +
 	"Build the service as a program and start it with LiveCluster.Program, or use franz-go, sarama or kafka-go"

@@ -14,11 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/clock"
 	_ "trial/internal/lessgc" // it prepares the heap of a run
-	"trial/internal/service"
 	"trial/internal/service/goprogram"
-	"trial/internal/service/promise"
 	"trial/sim/cluster/run"
 )
 
@@ -40,22 +37,13 @@ const (
 
 // order selects the call of Live that a process runs, and how.
 type order struct {
-	Test string // t.Name() of the call
-	Call int    // which call of Run or Live in this test, counted from 1
-	artifacts
-	Draws      []byte // see property.Case
-	Probe      *probeOrder
-	Built      []goprogram.Result
-	Spared     *sparedStop
-	Tolerance  *tolerance
-	References references
-	Window     *service.Window
-	Rerun      promise.Rerun
-	Hasty      bool
-	Screened   bool
-	Want       string    // key of a failure that ends the run at once
-	Verbose    string    // value of -test.v for the test
-	Deadline   time.Time // zero if there is none
+	Test     string // t.Name() of the call
+	Call     int    // which call of Run or Live in this test, counted from 1
+	Options  options
+	Draws    []byte // see property.Case
+	Built    []goprogram.Result
+	Verbose  string    // value of -test.v for the test
+	Deadline time.Time // zero if there is none
 }
 
 // runDir is the folder of the run if this is a process that Live has started.
@@ -98,28 +86,33 @@ func printed() int {
 	return int(info.Size())
 }
 
-// asChild runs the attempt of the parent and ends the test, if this call is the right one.
-func (r *runner) asChild(t *testing.T) {
+// wantedCase implements property.Wanted.
+func wantedCase() (test string, draws []byte) { return childOrder().Test, childOrder().Draws }
+
+// hasServed says that this process has made its run.
+var hasServed bool
+
+// serveParent runs the attempt of the parent and ends the test, if this call is the right one. rapid knows that by itself.
+func serveParent(t *testing.T, r *test) {
 	o := childOrder()
-	if o.Test != r.name || o.Call != r.call || r.over {
+	if o.Test != r.name || o.Call != r.call && r.drawn == nil || hasServed {
 		return
 	}
-	r.over = true                     // a fuzz target has further inputs
+	hasServed = true                  // a fuzz target has further inputs
 	_ = flag.Set("test.v", o.Verbose) // -test.v was set so that the output of the test is not lost
 	a, err := readPlan(filepath.Join(runDir, filePlan))
 	if err != nil {
 		t.Fatal(err)
 	}
-	a.spared, a.tolerance, a.window, a.probe, a.rerun, a.references = o.Spared, o.Tolerance, o.Window, o.Probe, o.Rerun, o.References
-	a.hasty, a.screened = o.Hasty, o.Screened
+	a.options = o.Options
 	goprogram.Adopt(o.Built)
-	crash, notes := r.create(t, fileCrash), r.create(t, fileNotes)
+	crash, notes := create(t, fileCrash), create(t, fileNotes)
 	if err := debug.SetCrashOutput(crash, debug.CrashOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	opts := run.RunOptions{}
-	if o.Trace != "" {
-		f, err := os.Create(o.Trace) // without a buffer, so that a crash loses nothing
+	if a.Files.Trace != "" {
+		f, err := os.Create(a.Files.Trace) // without a buffer, so that a crash loses nothing
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -137,11 +130,10 @@ func (r *runner) asChild(t *testing.T) {
 	if !o.Deadline.IsZero() {
 		time.AfterFunc(time.Until(o.Deadline), tooSlow)
 	}
-	r.sink, r.clock = write, sharedClock(filepath.Join(runDir, fileClock))
-	out := r.untilResult(t, a, opts)
-	write(note{Kind: noteEnd, End: out.summary()})
+	out := untilResult(t, r, a, hooks{Options: opts, Note: write, Clock: sharedClock(filepath.Join(runDir, fileClock))})
+	write(note{Kind: noteEnd, End: out.summary(), Size: printed()})
 	afterCleanups(t, func() {
-		if t.Failed() && out.key() == "" && !out.skipped {
+		if t.Failed() && out.key() == "" && !out.Skipped {
 			write(note{Kind: noteCleanup, Size: printed()})
 		}
 	})
@@ -150,19 +142,20 @@ func (r *runner) asChild(t *testing.T) {
 }
 
 // untilResult runs an attempt of Live. Its bubble then stands still for good, because the goroutines of a test need not end.
-func (r *runner) untilResult(t *testing.T, a attempt, opts run.RunOptions) outcome {
+func untilResult(t *testing.T, r *test, a attempt, h hooks) outcome {
 	noteServers := func() {
 		for _, address := range realPeers() {
-			r.sink(note{Kind: noteOutside, Text: address})
+			h.Note(note{Kind: noteOutside, Text: address})
 		}
 	}
 	noteServers()
-	o, outside := childOrder(), librdkafkaClients()
+	outside := librdkafkaClients()
 	done, never := make(chan outcome), make(chan struct{})
-	go r.inBubble(t, a, opts, o.artifacts, o.Want, func(out outcome) {
+	h.Done = func(out outcome) {
 		done <- out
 		<-never
-	})
+	}
+	go r.fn.Play(t, r, a, h)
 	out := <-done
 	noteServers()
 	if librdkafkaClients() > outside {
@@ -171,7 +164,7 @@ func (r *runner) untilResult(t *testing.T, a attempt, opts run.RunOptions) outco
 	return out
 }
 
-func (r *runner) create(t *testing.T, name string) *os.File {
+func create(t *testing.T, name string) *os.File {
 	f, err := os.Create(filepath.Join(runDir, name))
 	if err != nil {
 		t.Fatal(err)
@@ -179,47 +172,9 @@ func (r *runner) create(t *testing.T, name string) *os.File {
 	return f
 }
 
-// tooLong is the message of tooSlow.
-const tooLong = "go test's -timeout interrupted this run: raise -timeout, or run fewer seeds"
-
 // tooSlow ends the process with the stacks of all goroutines.
 func tooSlow() {
 	stacks := make([]byte, 4<<20)
 	fmt.Fprintf(os.Stderr, "%s\n", stacks[:runtime.Stack(stacks, true)])
 	panic("bubble: " + tooLong)
-}
-
-// summary is the part of an outcome that the notes before it do not have.
-type summary struct {
-	Seen                             seen
-	Printed                          int // bytes of output
-	Hash                             uint64
-	Events, Acked, Delivered, Faults int64
-	Written                          int64
-	Virtual                          clock.Duration
-	Fails                            []note
-	Stack, Ends                      []string
-	Survey                           *survey
-	Skipped                          bool
-	Restricted                       []run.Restriction
-}
-
-func (o *outcome) summary() *summary {
-	res := &o.result
-	s := &summary{Hash: res.Hash, Events: res.Events, Acked: res.Acked, Delivered: res.Delivered, Faults: res.Faults, Written: o.written, Virtual: res.Virtual, Stack: o.stack, Ends: o.ends, Skipped: o.skipped}
-	s.Restricted, s.Survey, s.Seen, s.Printed = res.Restricted, o.survey, o.seen, printed()
-	for _, f := range o.fails {
-		s.Fails = append(s.Fails, note{At: f.at, Key: f.key, Text: f.text})
-	}
-	return s
-}
-
-// finish adds the summary to an outcome.
-func (o *outcome) finish(s *summary) {
-	o.result = run.Result{Hash: s.Hash, Events: s.Events, Acked: s.Acked, Delivered: s.Delivered, Faults: s.Faults, Virtual: s.Virtual, Restricted: s.Restricted}
-	o.written, o.stack, o.ends, o.skipped, o.fails = s.Written, s.Stack, s.Ends, s.Skipped, nil
-	o.survey, o.seen = s.Survey, s.Seen
-	for _, f := range s.Fails {
-		o.fails = append(o.fails, failure{f.Key, f.At, f.Text})
-	}
 }

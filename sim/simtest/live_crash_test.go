@@ -25,14 +25,14 @@ func TestWhatStopsVirtualTimeIsNamed(t *testing.T) {
 		if process.CanKill && x.state == "chan receive" {
 			continue // simrun test can continue such a run
 		}
-		r, o := &runner{}, &outcome{}
+		r, o := &processes{test: &test{}}, &outcome{}
 		text := "hello\n" + stack(x.state, x.frames) + crash
 		r.crashed(o, 5, text, crash, "exit status 2")
-		if len(o.fails) != 1 || !strings.Contains(o.fails[0].text, x.want) || o.fails[0].at != 5 {
+		if len(o.fails) != 1 || !strings.Contains(o.fails[0].Text, x.want) || o.fails[0].At != 5 {
 			t.Errorf("%s: %+v, want %q", x.state, o.fails, x.want)
 		}
-		if want := []string{"b.go:42 a.(*B).run", "a.go:7 a.Start"}; !slices.Equal(o.stack, want) {
-			t.Errorf("%s: stack %q, want %q", x.state, o.stack, want)
+		if want := []string{"b.go:42 a.(*B).run", "a.go:7 a.Start"}; !slices.Equal(o.Stack, want) {
+			t.Errorf("%s: stack %q, want %q", x.state, o.Stack, want)
 		}
 		if out := outputOf(text, crash); !slices.Equal(out, []string{"hello"}) {
 			t.Errorf("%s: output %q", x.state, out)
@@ -46,7 +46,7 @@ func TestTheGoroutineThatRunsIsNamed(t *testing.T) {
 		return "goroutine 5 [" + state + ", synctest bubble 1]:\ntrial/examples/a." + fn + "()\n\t/a/" + fn + ".go:1 +0x1\n\n"
 	}
 	for _, states := range [][2]string{{"queued", "runnable"}, {"queued", "syscall"}, {"sync.Mutex.Lock", "runnable"}} {
-		r, o := &runner{}, &outcome{}
+		r, o := &processes{test: &test{}}, &outcome{}
 		r.crashed(o, 5, stack(states[0], "bystander")+stack(states[1], "spin")+crash, crash, "exit status 2")
 		if o.key() != "frozen spin.go:1" || !o.endsTest() {
 			t.Errorf("%q: %+v", states, o.fails)
@@ -57,7 +57,7 @@ func TestTheGoroutineThatRunsIsNamed(t *testing.T) {
 func TestRealTimeAndClientsInCAreNoFaultOfTheService(t *testing.T) {
 	for what, key := range map[string]string{tooLong: timedOut, "virtual time has not advanced from 1s: a goroutine waits in librdkafka, and": cClient} {
 		crash := "panic: bubble: " + what + "\n\ngoroutine 2 [running]:\n"
-		r, o := &runner{}, &outcome{}
+		r, o := &processes{test: &test{}}, &outcome{}
 		r.crashed(o, 5, crash, crash, "exit status 2")
 		if o.key() != key || !o.endsTest() {
 			t.Errorf("%s: %+v", what, o.fails)
@@ -70,7 +70,7 @@ func TestALockOfAClientIsNoFailure(t *testing.T) {
 	const text = "goroutine 5 [sync.RWMutex.RLock, synctest bubble 1]:\nexample.com/kgo.commit()\n\t/kgo/c.go:1 +0x1\n\n" +
 		"goroutine 6 [chan receive, synctest bubble 1]:\ntrial/sim/bubble.(*lockDetector).enter.func1()\n\t/b/locked.go:1 +0x1\n\n"
 	const crash = "panic: bubble: virtual time has not advanced from 1s: a mutex\n\ngoroutine 2 [running]:\n"
-	r, o := &runner{}, &outcome{}
+	r, o := &processes{test: &test{}}, &outcome{}
 	r.crashed(o, 5, text+crash, crash, "exit status 2")
 	if want := map[bool]string{true: "frozen", false: clientLock}[process.CanKill]; o.key() != want {
 		t.Errorf("got %+v, want %q", o.fails, want)

@@ -17,7 +17,7 @@ func (c *Cluster) notePowerFailure(machines []string) {
 		if !isService {
 			continue
 		}
-		if paths := slices.DeleteFunc(disk.(*process.Disk).TakeUnsynced(), c.live.isOutput); len(paths) > 0 {
+		if paths := slices.DeleteFunc(disk.(*process.Disk).TakeUnsynced(), c.isOutput); len(paths) > 0 {
 			c.line("%s lost power, but kept the unsynced file %s", machine, slices.Min(paths))
 		} else if runtime.GOOS == "linux" || !process.HasOpenedFiles() { // elsewhere syncs are invisible
 			continue
@@ -32,9 +32,9 @@ func (c *Cluster) notePowerFailure(machines []string) {
 }
 
 // isOutput reports whether a file is where this process prints, or records its run.
-func (l *live) isOutput(path string) bool {
+func (c *Cluster) isOutput(path string) bool {
 	file, err := os.Stat(path)
-	return err == nil && slices.ContainsFunc([]string{"/dev/stdout", "/dev/stderr", l.trace, runDir + "/" + fileNotes}, func(name string) bool {
+	return err == nil && slices.ContainsFunc([]string{"/dev/stdout", "/dev/stderr", c.attempt.Files.Trace, runDir + "/" + fileNotes}, func(name string) bool {
 		output, err := os.Stat(name)
 		return err == nil && os.SameFile(file, output)
 	})

@@ -3,6 +3,7 @@ package simtest
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -18,7 +19,9 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/atomicfile"
 	"trial/internal/detruntime"
+	"trial/internal/service/goprogram"
 	"trial/internal/xslices"
 	"trial/sim/internal/gotest"
 	"trial/sim/simtest/internal/memory"
@@ -33,18 +36,16 @@ var slots = make(chan struct{}, runtime.GOMAXPROCS(0))
 
 // processes starts the runs of one call of Live.
 type processes struct {
-	r        *runner
+	*test
 	exe      string
+	twin     bool      // see isTwin
+	unbuilt  error     // why there is no twin, or nil
 	dir      string    // for the folders of the runs
 	deadline time.Time // of each run; zero without one
 }
 
-func (r *runner) newProcesses(t testing.TB, exe string) *processes {
-	return &processes{r: r, exe: exe, dir: t.TempDir(), deadline: gotest.EndOfRuns(t)}
-}
-
-// run runs an attempt in a process of its own.
-func (p *processes) run(a attempt, o order) outcome {
+// runOnce runs an attempt with the Go packages that are built so far.
+func (p *processes) runOnce(a attempt) outcome {
 	select {
 	case slots <- struct{}{}:
 		defer func() { <-slots }()
@@ -56,8 +57,8 @@ func (p *processes) run(a attempt, o order) outcome {
 		return notStarted(err)
 	}
 	defer os.RemoveAll(dir)
-	o.Test, o.Call, o.Verbose, o.Deadline = p.r.name, p.r.call, gotest.Flag("test.v"), p.deadline
-	if c := p.r.drawn; c != nil {
+	o := order{Test: p.name, Call: p.call, Options: a.options, Built: goprogram.Results(), Verbose: gotest.Flag("test.v"), Deadline: p.deadline}
+	if c := p.drawn; c != nil {
 		o.Draws = c.Draws
 	}
 	text, err := json.Marshal(o)
@@ -81,18 +82,15 @@ func (p *processes) run(a attempt, o order) outcome {
 		return notStarted(err)
 	}
 	keepCounters(dir)
-	if p.r.twin {
+	if p.twin {
 		_, _ = detruntime.FindTwin() // a long search must not lose it
 	}
-	return p.r.collect(a, dir, status, err)
+	return p.collect(a, dir, status, err)
 }
-
-// noProcess is the key of a run whose process could not start, or was killed from outside.
-const noProcess = "process"
 
 // notStarted reports that a run could not be started. This is no failure of the test's code.
 func notStarted(err error) outcome {
-	return outcome{fails: []failure{{noProcess, 0, "cannot start the child process for a run: " + err.Error() + "; SIM_PROCESS=same runs everything in the test's own process"}}}
+	return failedWith(noProcess, 0, "cannot start the child process for a run: "+err.Error()+"; SIM_PROCESS=same runs everything in the test's own process")
 }
 
 // killedBy reports that a signal ended the process of a run. The seed doesn't reproduce that, so it is no regression case.
@@ -113,16 +111,16 @@ func (p *processes) start(dir string, a attempt, late <-chan time.Time) (status 
 		return "", err
 	}
 	defer out.Close()
-	cmd := exec.Command(p.exe, childArgs(os.Args[1:], p.r.name)...)
+	cmd := exec.Command(p.exe, childArgs(os.Args[1:], p.name)...)
 	cmd.Dir = gotest.FirstDir
 	cmd.Env = append(firstEnv[:len(firstEnv):len(firstEnv)], envRun+"="+dir, "TMPDIR="+filepath.Join(dir, folderTemp))
-	if a.probe != nil {
+	if a.Probe != nil {
 		cmd.Env = append(cmd.Env, "GODEBUG="+os.Getenv("GODEBUG")+","+memory.Setting)
 	}
 	if testing.CoverMode() != "" {
 		cmd.Args, cmd.Env = slices.Insert(cmd.Args, 1, "-test.gocoverdir="+dir), append(cmd.Env, "GOCOVERDIR="+dir)
 	}
-	if c := p.r.drawn; c != nil {
+	if c := p.drawn; c != nil {
 		cmd.Args = append(cmd.Args, c.Flags...)
 	}
 	cmd.Stdout, cmd.Stderr = out, out
@@ -191,10 +189,9 @@ func isBool(name string) bool {
 }
 
 // collect reads what a run has left in its folder. ended is errLate, errSignal or nil.
-func (r *runner) collect(a attempt, dir, status string, ended error) (o outcome) {
-	c := &Cluster{}
+func (p *processes) collect(a attempt, dir, status string, ended error) (o outcome) {
 	var end *summary
-	cleanedUp := 0
+	printed, cleanedUp := 0, 0
 	f, err := os.Open(filepath.Join(dir, fileNotes))
 	if err == nil {
 		defer f.Close()
@@ -209,34 +206,32 @@ func (r *runner) collect(a attempt, dir, status string, ended error) (o outcome)
 			}
 			switch {
 			case n.Kind == noteEnd:
-				end = n.End
+				end, printed = n.End, n.Size
 			case n.Kind == noteCleanup:
 				cleanedUp = n.Size
 			case end == nil:
-				c.apply(n)
+				o.apply(n)
 			}
 		}
 	}
-	o = outcome{fails: c.fails, script: c.script, lines: c.lines, outside: c.outside, starts: c.starts, restored: c.restored}
-	o.script.skip = a.skip
 	text, _ := os.ReadFile(filepath.Join(dir, fileOut))
 	crash, _ := os.ReadFile(filepath.Join(dir, fileCrash))
 	if end != nil {
 		o.finish(end)
 	}
-	if a.tolerance != nil { // a failure that may be accepted must hide no later crash or race
-		earlier := xslices.Filter(o.fails, func(f failure) bool { return f.key != failedT })
-		o.fails = xslices.Filter(o.fails, func(f failure) bool { return f.key == failedT })
+	if a.Tolerance != nil { // a failure that may be accepted must hide no later crash or race
+		earlier := xslices.Filter(o.fails, func(f failure) bool { return f.Key != failedT })
+		o.fails = xslices.Filter(o.fails, func(f failure) bool { return f.Key == failedT })
 		defer func() { o.fails = append(earlier, o.fails...) }()
 	}
 	if end != nil {
-		ofRun := text[:min(end.Printed, len(text))]
+		ofRun := text[:min(printed, len(text))]
 		o.output = outputOf(string(ofRun), "")
 		if cleanedUp > 0 {
-			o.failedInCleanup(string(text[len(ofRun):min(cleanedUp, len(text))]))
+			failedInCleanup(&o, string(text[len(ofRun):min(cleanedUp, len(text))]))
 		}
-		o.testingT()
-		r.raced(&o, string(ofRun))
+		completeTestingT(&o)
+		p.raced(&o, string(ofRun))
 		return o
 	}
 	o.output = outputOf(string(text), string(crash))
@@ -248,7 +243,7 @@ func (r *runner) collect(a attempt, dir, status string, ended error) (o outcome)
 	case bytes.HasPrefix(crash, []byte("SIGQUIT")): // Go's runtime prints all stacks, and exits
 		o.fails = append(o.fails, killedBy("quit"))
 	default:
-		r.crashed(&o, readClock(filepath.Join(dir, fileClock)), string(text), string(crash), status)
+		p.crashed(&o, readClock(filepath.Join(dir, fileClock)), string(text), string(crash), status)
 	}
 	return o
 }
@@ -259,11 +254,48 @@ func keepCounters(dir string) {
 	files, _ := os.ReadDir(dir) // a run that has crashed has none
 	for _, f := range files {
 		if to != "" && strings.HasPrefix(f.Name(), "covcounters.") {
-			_ = move(filepath.Join(dir, f.Name()), filepath.Join(to, f.Name()))
+			_ = copyFile(filepath.Join(dir, f.Name()), filepath.Join(to, f.Name()))
 		}
 	}
 }
 
 func noTests(status string) string {
 	return fmt.Sprintf("the child process for a run exited (%s) before it reached this call of Live: does the test call Live conditionally?", status)
+}
+
+// copyFile replaces a rename, since the target may be on another disk.
+func copyFile(from, to string) error {
+	b, err := os.ReadFile(from)
+	if err != nil {
+		return err
+	}
+	return atomicfile.Save(to, b)
+}
+
+// mostBuilds ends a test that names another package each time.
+const mostBuilds = 30
+
+// run runs an attempt in a child process, after the builds that it needs.
+func (p *processes) run(a attempt) (o outcome) {
+	defer func() { o.live, o.repeats, o.files = true, p.deterministic(), a.Files }()
+	ctx := context.Background()
+	if !p.deadline.IsZero() {
+		limited, cancel := context.WithDeadline(ctx, p.deadline)
+		defer cancel()
+		ctx = limited
+	}
+	for range mostBuilds {
+		out := p.runOnce(a)
+		if out.script.unbuilt == nil {
+			return out
+		}
+		built, err := out.script.unbuilt.Build(ctx)
+		if err != nil {
+			return failedWith(timedOut, unknown, tooLong)
+		} else if built.Error != "" {
+			return failedWith(noProcess, 0, built.Error)
+		}
+	}
+	text := fmt.Sprintf("Program was given %d different Go packages or flags; give it the same ones in each run", mostBuilds)
+	return failedWith(noProcess, 0, text)
 }

@@ -35,7 +35,7 @@ func (c *LiveCluster) Program(name string, replicas int, command ...string) *Pro
 		testcache.Avoid()
 	}
 	n := c.size(copiesKey+" "+name, replicas)
-	c.script.call(c.Cluster, "Program %s with %d replicas", name, n)
+	c.call("Program %s with %d replicas", name, n)
 	p, err := c.live.b.Program(name, n, command...)
 	c.askForBuild(err)
 	c.must(err)

@@ -1,12 +1,6 @@
 package simtest
 
-import (
-	"testing"
-
-	"trial/internal/escape"
-	"trial/sim/cluster/run"
-	"trial/sim/internal/gotest"
-)
+import "testing"
 
 // Live calls fn once for each seed and fault scenario, each time with a new cluster. Unlike in [Run], all goroutines
 // run in virtual time, so unmodified Kafka clients and services work.
@@ -68,40 +62,5 @@ import (
 //   - maps whose keys contain values from package unique (a netip.Addr with a zone), in later runs of one process
 func Live[F LiveFunction](t *testing.T, cfg Config, fn F) {
 	t.Helper()
-	r := newRunner(t.Name(), cfg, fn)
-	r.call = gotest.CountCall(t)
-	defer r.reportTo(t)()
-	if runDir != "" {
-		r.asChild(t)
-		return
-	}
-	r.prepare(t)
-	r.newExecutor(t).test()
-}
-
-// here runs an attempt in this process.
-func (r *runner) here(t *testing.T, a attempt, files artifacts) (o outcome) {
-	t.Helper()
-	hasEnded := false
-	defer func() {
-		if !hasEnded && o.key() != "" { // the bubble panics if goroutines of the run are left
-			t.Error(escape.Text(r.describe(a, &o, &o, shrinking{})))
-		}
-	}()
-	o = r.withReferences(a, func(a attempt) outcome {
-		r.inBubble(t, a, run.RunOptions{}, files, "", func(done outcome) { o = done })
-		return o
-	}, func(a attempt) outcome { return r.here(t, a, artifacts{}) })
-	hasEnded = true
-	return r.withoutAccepted(a, o)
-}
-
-// exec runs an attempt in a process of its own.
-func (r *runner) exec(a attempt, files artifacts, want string) outcome {
-	o := r.withReferences(a, func(a attempt) outcome {
-		return r.procs.runBuilt(a, order{artifacts: files, Want: want, Spared: a.spared, Tolerance: a.tolerance, Window: a.window, Probe: a.probe,
-			Rerun: a.rerun, Hasty: a.hasty, Screened: a.screened, References: a.references})
-	}, func(a attempt) outcome { return r.exec(a, artifacts{}, "") })
-	o.live, o.repeats, o.files = true, r.deterministic(), files
-	return r.withoutAccepted(a, o)
+	runTest(t, newTest(t.Name(), cfg, fn))
 }

@@ -1,9 +1,9 @@
 package simtest
 
 import (
+	"fmt"
 	"path"
 	"runtime"
-	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -64,58 +64,6 @@ func packagePath(fn string) string {
 	return strings.TrimSuffix(fn[:slash]+pkg, "_test")
 }
 
-// ownModules are the modules whose source is the user's: the main module, and those that it replaces by
-// directories.
-var ownModules = func() (own []string) {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return nil
-	}
-	for _, m := range append([]*debug.Module{&info.Main}, info.Deps...) {
-		local := m.Version == "(devel)" || m.Replace != nil && m.Replace.Version == "" || m.Replace != nil && m.Replace.Version == "(devel)"
-		if m.Path != "" && m.Path != simulator && local {
-			own = append(own, m.Path)
-		}
-	}
-	return own
-}()
-
-// simulator is the module of this package. Of its packages, only the examples are like the code of users.
-const simulator = "trial"
-
-// owns reports whether a frame is in the test's packages or in the user's modules.
-func (r *runner) owns(f frame) bool {
-	pkg := packagePath(f.fn)
-	if slices.Contains(r.dirs, path.Dir(f.file)) || strings.HasPrefix(pkg, simulator+"/examples/") {
-		return true
-	}
-	return slices.ContainsFunc(ownModules, func(m string) bool { return pkg == m || strings.HasPrefix(pkg, m+"/") })
-}
-
-// relevant is the number of lines of a stack in a report.
-const relevant = 4
-
-// shorten returns the position of the innermost frame of the user's code, and the first frames of
-// this code. If there are none, it returns those of the stack itself.
-func (r *runner) shorten(frames []frame) (at string, stack []string) {
-	own := slices.DeleteFunc(slices.Clone(frames), func(f frame) bool { return !r.owns(f) || r.isTest(f) })
-	if len(own) == 0 {
-		own = slices.DeleteFunc(slices.Clone(frames), func(f frame) bool { return strings.HasPrefix(f.fn, "runtime.") || f.fn == "panic" })
-	}
-	for _, f := range own[:min(len(own), relevant)] {
-		stack = append(stack, f.String())
-	}
-	if len(own) == 0 {
-		return "", nil
-	}
-	return own[0].at(), stack
-}
-
-// isTest reports whether a frame belongs to this package and not to its tests.
-func (r *runner) isTest(f frame) bool {
-	return packagePath(f.fn) == simulator+"/sim/simtest" && !strings.HasSuffix(f.file, "_test.go")
-}
-
 // panicFrames returns the frames of a stack that a deferred function printed, from the panic on.
 func panicFrames(text string) []frame {
 	all := parseStacks(text)
@@ -127,4 +75,23 @@ func panicFrames(text string) []frame {
 		frames = frames[i+1:]
 	}
 	return frames
+}
+
+// callers returns the innermost frames of the current stack.
+func callers() (all []frame) {
+	pcs := make([]uintptr, 64)
+	for frames, more := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs)]), true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		all = append(all, frame{f.Function, f.File, fmt.Sprint(f.Line)})
+	}
+	return all
+}
+
+func (g goroutine) waitsForLock() bool { return strings.HasPrefix(g.State, "sync.") }
+
+func (g goroutine) waitsForGroup() bool { return strings.HasPrefix(g.State, "sync.WaitGroup") }
+
+func (g goroutine) waitsForChannel() bool {
+	return strings.HasPrefix(g.State, "chan ") || strings.HasPrefix(g.State, "select")
 }

@@ -1,39 +1,13 @@
 package simtest
 
 import (
-	"context"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"trial/internal/program/clientlink"
 	"trial/internal/service/exits"
-	"trial/internal/service/search"
-	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )
-
-// sparedStop selects the overdue stop of a run that gets no kill; see package exits.
-type sparedStop struct {
-	Index int
-	Idle  bool
-}
-
-// Overtime implements search.Executor. It needs another process, because the goroutines of such a run never end. Without one, a note
-// counts the overdue stops.
-func (x *executor) Overtime(_ context.Context, a search.Attempt, index int, stop exits.Stop) *exits.Warning {
-	if x.procs == nil {
-		return nil
-	}
-	in := x.inputFor(a)
-	in.spared = &sparedStop{index, stop.Idle}
-	o := x.repeat(in.attempt, "")
-	if o.Repaired.Hanging != nil && o.starts > 1 && x.deterministic() {
-		x.blameVariablesForStop(in.attempt, stop, o.Repaired.Hanging)
-	}
-	return o.Repaired.Hanging
-}
 
 // overtime is the state of a run with a sparedStop. Its methods accept nil, for other runs.
 type overtime struct {
@@ -104,7 +78,7 @@ func (c *Cluster) stopping() (machines []string) {
 }
 
 // judgeStop takes the place of the kill. It returns nil unless the stop hangs.
-func (r *runner) judgeStop(c *Cluster) *exits.Warning {
+func (c *Cluster) judgeStop() *exits.Warning {
 	o, stack := c.live.overtime, []string(nil)
 	await := func(meanwhile func(*run.Stage)) func(time.Duration, func() bool) bool {
 		return func(limit time.Duration, done func() bool) bool {
@@ -114,7 +88,7 @@ func (r *runner) judgeStop(c *Cluster) *exits.Warning {
 				}
 				_ = c.live.b.Do(meanwhile) // the loop notices the end of the run
 			}
-			stack = r.stacksBelow(c.mainGoroutine(o.stop.Machine))
+			stack = c.test.stacksBelow(c.mainGoroutine(o.stop.Machine))
 			return done()
 		}
 	}
@@ -145,23 +119,6 @@ func (c *Cluster) repeatLatest(s *run.Stage) {
 
 // mainGoroutine returns the id of the goroutine that has last called the function of a service on a machine, or "".
 func (c *Cluster) mainGoroutine(machine string) string {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.live.mains[machine]
-}
-
-// stacksBelow tells where a goroutine waits, and those in the user's code that it has started.
-func (r *runner) stacksBelow(main string) (lines []string) {
-	const mostGoroutines = 12
-	all := allStacks()
-	family := xslices.Filter(all, func(g goroutine) bool { return strconv.Itoa(g.ID) == main })
-	for i := 0; i < len(family) && len(lines) < mostGoroutines; i++ {
-		g := family[i]
-		family = append(family, xslices.Filter(all, func(child goroutine) bool { return child.Parent() == g.ID })...)
-		if i == 0 || slices.ContainsFunc(g.frames, r.owns) {
-			_, stack := r.shorten(g.frames)
-			lines = xslices.AppendNew(lines, g.Status()+" at "+strings.Join(stack, ", called from "))
-		}
-	}
-	return lines
+	id, _ := c.live.mains.LoadOrStore(machine, "")
+	return id.(string)
 }

@@ -123,7 +123,7 @@ func TestTheRuleForLoops(t *testing.T) {
 			if row.want == "" && len(o.fails) == 0 {
 				return
 			}
-			if row.want == "" || len(o.fails) != 1 || !regexp.MustCompile(row.want).MatchString(o.fails[0].text) || time.Duration(o.fails[0].at) > row.by {
+			if row.want == "" || len(o.fails) != 1 || !regexp.MustCompile(row.want).MatchString(o.fails[0].Text) || time.Duration(o.fails[0].At) > row.by {
 				t.Errorf("want %q within %v, got %v", row.want, row.by, o.fails)
 			}
 		})
@@ -191,7 +191,7 @@ func TestACheckWaitsOnceMoreBeforeItReportsALoss(t *testing.T) {
 			switch late := time.Duration(o.result.Virtual) - row.sweep; {
 			case row.want == "" && (len(o.fails) > 0 || late > time.Minute):
 				t.Errorf("the run ended %v after the sweep: %v", late, o.fails)
-			case row.want != "" && (len(o.fails) == 0 || !regexp.MustCompile(row.want).MatchString(o.printed(0).text)):
+			case row.want != "" && (len(o.fails) == 0 || !regexp.MustCompile(row.want).MatchString(o.printed(0).Text)):
 				t.Errorf("want %q, got %v", row.want, o.fails)
 			}
 		})
@@ -208,7 +208,7 @@ func TestAShrunkLossIsNotJustALateResult(t *testing.T) {
 		return sweeps(after)(c)
 	})
 	small, _ := shrinkRun(t, r, a, o)
-	if again := r.run(small, nil, ""); o.key() == "" || again.key() != o.key() || small.hasty || len(small.skip) != 1 {
+	if again := r.repeat(small, ""); o.key() == "" || again.key() != o.key() || small.Hasty || len(small.skip) != 1 {
 		t.Errorf("without the faults %v, %q has become %q", small.skip, o.key(), again.key())
 	}
 }

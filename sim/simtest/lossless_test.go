@@ -63,7 +63,7 @@ func TestUnsafeSettingsLoseRecordsWithFewFaults(t *testing.T) {
 		t.Run(row.risk, func(t *testing.T) {
 			x, found := firstFailure(t, row.cfg, produce(row.acks))
 			small, _, how := x.shrink(found, x.repeatWhole)
-			o := x.run(small, nil, "")
+			o := x.repeat(small, "")
 			if o.key() != losslessKey || len(o.Durability.Risks) != 1 || o.Durability.Risks[0].Setting != row.risk || how.note != "" {
 				t.Fatalf("failures %v, risks %v, %+v", o.fails, o.Durability.Risks, how)
 			}
@@ -73,7 +73,7 @@ func TestUnsafeSettingsLoseRecordsWithFewFaults(t *testing.T) {
 			for i, f := range small.plan.Faults {
 				less := small
 				less.plan.Faults = slices.Delete(slices.Clone(small.plan.Faults), i, i+1)
-				if o := x.run(less, nil, ""); o.key() == losslessKey {
+				if o := x.repeat(less, ""); o.key() == losslessKey {
 					t.Errorf("it also fails without %v", f)
 				}
 			}
@@ -85,7 +85,7 @@ func TestAPassStatesItsMarginOrTheLossesThatItAllows(t *testing.T) {
 	pass := func(cfg Config) durabilityTotals {
 		cfg.Seeds = 2
 		r := newRunner(t.Name(), cfg, produce("all"))
-		r.newExecutor(t).test()
+		r.newExecutor(t).runAll()
 		return r.durability
 	}
 	if got := pass(lossless()); got.copies < 2 || got.aimed != 2 || got.risks != nil {
@@ -100,7 +100,7 @@ func TestAPassStatesItsMarginOrTheLossesThatItAllows(t *testing.T) {
 
 func TestNoSeedTurnsOffAFeature(t *testing.T) {
 	for seed := range uint64(60) {
-		p, err := Config{Topics: orders, Faults: []Faults{NoFaults, Budget, Unbounded}[seed%3]}.withDefaults().plan(seed)
+		p, err := Config{Topics: orders, Faults: []Faults{NoFaults, Budget, Unbounded}[seed%3]}.ofRun().plan(seed)
 		if err != nil || !p.ELR || p.Txn != 2 || slices.ContainsFunc(p.Settings, func(s plan.Setting) bool { return plan.ChangesGuarantees(s.Key) }) {
 			t.Fatalf("%v:\n%v", err, p)
 		}
@@ -181,7 +181,7 @@ func TestAStopDuringAStartCountsAsACrash(t *testing.T) {
 		t.Errorf("random faults: %v, %d records lost in %d power failures", o.fails, o.result.Lost, o.result.Blackouts)
 	}
 	o := run(nil, steps)
-	if o.key() != losslessKey || strings.Contains(o.fails[0].text, permittedLoss) {
+	if o.key() != losslessKey || strings.Contains(o.fails[0].Text, permittedLoss) {
 		t.Fatalf("the test's own faults: %v", o.fails)
 	}
 	if w := o.result.Weaknesses; len(w) == 0 || w[0].Kind != weakness.InterruptedStart || w[0].Ranges == nil {
@@ -211,7 +211,7 @@ func TestParallelSeedsGiveTheSameResultsAndRepeatASample(t *testing.T) {
 		if parallel {
 			x.search.Jobs = 3
 		}
-		x.test()
+		x.runAll()
 		return runs, x.passText()
 	}
 	runs, text := results(false)
@@ -258,7 +258,7 @@ func TestOnlyTheCauseOfALossIsWanted(t *testing.T) {
 		c.Await(shop.Settled())
 	})
 	for text, want := range map[string]bool{"acks=1": true, plan.ELRFeature: false} {
-		if x.cfg.WantFailure = text; x.cfg.isWanted(&ranOf(found).outcome) != want {
+		if x.cfg.WantFailure = text; (&ranOf(found).outcome).isWanted(x.cfg) != want {
 			t.Errorf("%q is wanted: %t, in %v", text, !want, ranOf(found).fails)
 		}
 	}
@@ -286,7 +286,7 @@ func TestTheOnlyReplicaIsNotBlamedOnMinISR(t *testing.T) {
 	cfg := lossless()
 	cfg.Topics[0].Replicas = 1
 	x, found := firstFailure(t, cfg, produce("all"))
-	story := x.runWith(ranOf(found).in.attempt, nil, artifacts{Story: true}, "").story
+	story := x.traced(t, ranOf(found).in.attempt, artifacts{Story: true}).story
 	if !strings.Contains(story, "replication factor of 1") || strings.Contains(story, plan.MinISR) {
 		t.Error(story)
 	}

@@ -7,6 +7,7 @@ import (
 	"trial/internal/service/goprogram"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/cluster/run"
 )
 
 // note is one entry of what happens in a run: a call, a fault, a line, a failure. A run in a process of
@@ -41,65 +42,96 @@ const (
 	noteInstance noteKind = "instance" // that "service K" has meant
 	noteSize     noteKind = "size"     // the function chooses a size that shrinking may reduce
 	noteOutside  noteKind = "outside"  // a connection to a real server
-	noteStart    noteKind = "start"    // of a process of a Service, with its machine and the id of its goroutine
+	noteStart    noteKind = "start"    // of a process of a Service
 	noteRestore  noteKind = "restore"  // of package variables, by a probe
 	noteBuild    noteKind = "build"    // the run ends, because it needs a Go package that is not built
 	noteCleanup  noteKind = "cleanup"  // the test has failed after the run, when its output had this size
-	noteEnd      noteKind = "end"      // the run is complete
+	noteEnd      noteKind = "end"      // the run is complete, and its output has this size
 )
 
-// note adds an entry. It returns the number of faults that the function has injected so far.
-func (c *Cluster) note(n note) int {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.apply(n)
-	if c.sink != nil {
-		c.sink(n)
-	}
-	return c.script.count
-}
-
-func (c *Cluster) apply(n note) {
+// apply adds a note.
+func (j *journal) apply(n note) {
 	switch n.Kind {
 	case noteCall:
-		c.script.calls = append(c.script.calls, methodCall{n.At, n.Text})
+		j.script.calls = append(j.script.calls, methodCall{n.At, n.Text})
 	case noteLine:
-		c.lines = append(c.lines, n.Text)
+		j.lines = append(j.lines, n.Text)
 	case noteFail:
-		c.fails = slices.Insert(c.fails, c.placeOf(n.Key), failure{n.Key, n.At, n.Text})
+		j.fails = slices.Insert(j.fails, j.placeOf(n.Key), failure{n.Key, n.At, n.Text})
 	case noteOutside:
-		c.outside = xslices.AppendNew(c.outside, n.Text)
+		j.outside = xslices.AppendNew(j.outside, n.Text)
 	case noteStart:
-		c.starts, c.restored = c.starts+1, xslices.Union(c.restored, n.Variables)
-		if c.live != nil {
-			c.live.mains[n.Nodes[0]] = n.Text
-		}
+		j.starts, j.restored = j.starts+1, xslices.Union(j.restored, n.Variables)
 	case noteRestore:
-		c.restored = xslices.Union(c.restored, n.Variables)
+		j.restored = xslices.Union(j.restored, n.Variables)
 	case noteBuild:
-		c.script.unbuilt = n.Build
+		j.script.unbuilt = n.Build
 	case noteOwn:
-		c.script.count++
+		j.script.count++
 	case noteFault:
-		known := len(c.script.story)
-		c.script.story.Add(n.At, n.Own, n.Text, n.Nodes)
-		if n.Own >= 0 && len(c.script.story) > known {
-			c.script.tally = append(c.script.tally, n.Fault)
+		known := len(j.script.story)
+		j.script.story.Add(n.At, n.Own, n.Text, n.Nodes)
+		if n.Own >= 0 && len(j.script.story) > known {
+			j.script.tally = append(j.script.tally, n.Fault)
 		}
 	case noteStep:
-		c.script.steps = append(c.script.steps, *n.Step)
+		j.script.steps = append(j.script.steps, *n.Step)
 	case notePhase:
-		c.script.repeated = append(c.script.repeated, n.Faults...)
+		j.script.repeated = append(j.script.repeated, n.Faults...)
 	case noteSuspect:
-		if !c.hasOwnFailure() {
-			c.script.suspects = append(c.script.suspects, promise.Fault{At: n.At, Text: n.Text})
+		if !j.hasOwnFailure() {
+			j.script.suspects = append(j.script.suspects, promise.Fault{At: n.At, Text: n.Text})
 		}
 	case noteInstance:
-		if c.script.instances == nil {
-			c.script.instances = map[string][]string{}
+		if j.script.instances == nil {
+			j.script.instances = map[string][]string{}
 		}
-		c.script.instances[n.Text] = xslices.AppendNew(c.script.instances[n.Text], n.Nodes[0])
+		j.script.instances[n.Text] = xslices.AppendNew(j.script.instances[n.Text], n.Nodes[0])
 	case noteSize:
-		c.script.sizes = append(c.script.sizes, size{n.Text, n.Size})
+		j.script.sizes = append(j.script.sizes, size{n.Text, n.Size})
 	}
+}
+
+// journal is what the notes of a run add up to.
+type journal struct {
+	script   script
+	fails    []failure // the first one determines the verdict
+	lines    []string  // written by Logf
+	outside  []string  // the addresses of real servers
+	starts   int       // of the processes of services
+	restored []string  // the package variables that a probe has restored
+}
+
+// summary is the part of an outcome that the notes before it do not have.
+type summary struct {
+	Seen                             seen
+	Fails                            []failure
+	Hash                             uint64
+	Events, Acked, Delivered, Faults int64
+	Virtual                          clock.Duration
+	Restricted                       []run.Restriction
+}
+
+// placeOf returns the index at which a new failure belongs. Those of Kafka come last, so that they hide no other one.
+func (j *journal) placeOf(key string) int {
+	if i := slices.IndexFunc(j.fails, isKafkas); i >= 0 && !isKafkas(failure{Key: key}) {
+		return i
+	}
+	return len(j.fails)
+}
+
+// hasOwnFailure reports whether the run has a failure for which Kafka is not to blame.
+func (j *journal) hasOwnFailure() bool { return j.placeOf("") > 0 }
+
+// summary returns that of a complete run.
+func (o *outcome) summary() *summary {
+	res := &o.result
+	return &summary{Seen: o.seen, Fails: o.fails, Hash: res.Hash, Events: res.Events, Acked: res.Acked, Delivered: res.Delivered, Faults: res.Faults,
+		Virtual: res.Virtual, Restricted: res.Restricted}
+}
+
+// finish adds the summary to an outcome.
+func (o *outcome) finish(s *summary) {
+	o.seen, o.fails = s.Seen, s.Fails
+	o.result = run.Result{Hash: s.Hash, Events: s.Events, Acked: s.Acked, Delivered: s.Delivered, Faults: s.Faults, Virtual: s.Virtual, Restricted: s.Restricted}
 }

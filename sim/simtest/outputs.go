@@ -2,8 +2,6 @@ package simtest
 
 import (
 	"maps"
-	"slices"
-	"sync"
 	"time"
 
 	"trial/internal/service/exits"
@@ -15,77 +13,10 @@ import (
 // A run can't start another one. So a run with suspect records only notes that it needs a reference (see promise.References). The
 // runner then makes one, and repeats the run with it. Later runs of the same plan get it from the start.
 
-// references are the fault-free runs that an attempt is compared with: the plain one, and then the reversed one.
-type references struct {
-	Made []reference
-	// Makes says that the attempt is itself the next reference.
-	Makes bool
-}
-
-// reference has the outputs of the topics of one run, by name.
-type reference map[string]promise.Reference
-
-// compared is what a run tells the runner about its outputs.
-type compared struct {
-	Needs     int       // references that it has asked for
-	Reference reference // with references.Makes
-}
-
-// keptReferences has the latest references of a test, by the text of their attempt.
-type keptReferences struct {
-	mu        sync.Mutex
-	byAttempt map[string][]reference
-}
-
-// swap returns the references for a key, after it has stored longer ones.
-func (k *keptReferences) swap(key func() string, made []reference) []reference {
-	const most = 64 // a long search has a new plan for each seed
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if len(made) == 0 && len(k.byAttempt) == 0 {
-		return nil
-	}
-	if old := k.byAttempt[key()]; len(old) >= len(made) {
-		return old
-	}
-	if k.byAttempt == nil || len(k.byAttempt) == most {
-		k.byAttempt = map[string][]reference{}
-	}
-	k.byAttempt[key()] = made
-	return made
-}
-
-// withReferences runs an attempt, and repeats it if it needs references that it didn't have.
-func (r *runner) withReferences(a attempt, run func(attempt) outcome, runReference func(attempt) outcome) outcome {
-	if a.references.Makes || r.drawn != nil { // rapid would draw other values
-		return run(a)
-	}
-	calm := attempt{plan: a.plan, pace: a.pace, sizes: a.sizes, stop: a.stop}
-	calm.plan.Faults = nil
-	key := sync.OnceValue(func() string { return calm.text("") })
-	made := r.references.swap(key, nil)
-	for {
-		a.references.Made = made
-		o := run(a)
-		// In this process, a function that misses its own faults could fail the test's testing.T.
-		if o.Compared.Needs <= len(made) || o.script.count > 0 && r.procs == nil {
-			return o
-		}
-		next := calm
-		next.references = references{Made: make([]reference, len(made)), Makes: true}
-		for n := range o.script.count {
-			next.skip = append(next.skip, n+1)
-		}
-		got := runReference(next)
-		if got.result.Virtual == 0 && got.Compared.Reference == nil && got.key() == "" { // the search has stopped it
-			return o
-		}
-		made = r.references.swap(key, append(slices.Clip(made), got.Compared.Reference))
-	}
-}
-
 // reversesFeeds reports whether this run is the reversed reference.
-func (c *Cluster) reversesFeeds() bool { return c.references.Makes && len(c.references.Made) > 0 }
+func (c *Cluster) reversesFeeds() bool {
+	return c.attempt.References.Makes && len(c.attempt.References.Made) > 0
+}
 
 // lastOutputs is how long a reference waits for the further outputs of the last records.
 const lastOutputs = 6 * time.Second
@@ -93,7 +24,7 @@ const lastOutputs = 6 * time.Second
 // keepReference follows the wait of a check.
 func (e *Effects) keepReference(of promise.Records) {
 	c := e.c
-	if !c.references.Makes || e.topic == nil || c.hasHadFaults() {
+	if !c.attempt.References.Makes || e.topic == nil || c.hasHadFaults() {
 		return
 	}
 	c.judge(c.runFor(lastOutputs))
@@ -135,10 +66,10 @@ func (e *Effects) reference(reversed bool) promise.Reference {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.seen.Compared.Needs = max(c.seen.Compared.Needs, needs)
-	if needs > len(c.references.Made) {
+	if needs > len(c.attempt.References.Made) {
 		return nil
 	}
-	return c.references.Made[needs-1][e.name]
+	return c.attempt.References.Made[needs-1][e.name]
 }
 
 // shortCounter returns a function that counts the records with only some of their outputs.

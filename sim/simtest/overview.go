@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"trial/checks"
 	"trial/faults"
@@ -23,24 +22,6 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/internal/gotest"
 )
-
-// measureStandstill notes how long the records of a promise have stood still under faults. The process of a live run does not know
-// whether go test keeps artifacts.
-func (c *Cluster) measureStandstill(b *promise.Check) {
-	if c.live == nil && !gotest.KeepsArtifacts() {
-		return
-	}
-	c.mu.Lock()
-	struck := c.script.story
-	c.mu.Unlock()
-	if len(struck) == 0 {
-		return
-	}
-	stood := c.saw.LongestStandstill(time.Duration(struck[0].At), b.Records, b.Effects)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.seen.Stood = max(c.seen.Stood, stood)
-}
 
 // showAccepted adds the accepted mistakes of a run to the page of the test.
 func (r *runner) showAccepted(in input, met search.Met) {
@@ -63,10 +44,10 @@ func (r *runner) showRun(in input, o *outcome, state overview.State) {
 		x.Checked = max(x.Checked, c.Records.Checked)
 	}
 	switch {
-	case o.skipped:
+	case o.Skipped:
 		x.Why = "its run was skipped"
 	case o.key() != "":
-		x.Why, _ = promise.Lines(o.fails[0].text)
+		x.Why, _ = promise.Lines(o.fails[0].Text)
 	case o.unchecked() != "":
 		x.State, x.Why = overview.Unchecked, o.unchecked()
 	}
@@ -79,14 +60,14 @@ func (r *runner) showFailure(in input, o *outcome, state overview.State, timelin
 		return
 	}
 	r.showRun(in, o, state)
-	s := overview.StoryOfText(o.fails[0].text + "\n" + o.story)
-	if told := cmp.Or(o.Briefs[o.fails[0].text].Told, o.Told); told != nil && strings.Contains(s.Headline, told.Headline) { // the function may have failed before its promise did
+	s := overview.StoryOfText(o.fails[0].Text + "\n" + o.story)
+	if told := cmp.Or(o.Briefs[o.fails[0].Text].Told, o.Told); told != nil && strings.Contains(s.Headline, told.Headline) { // the function may have failed before its promise did
 		headline := s.Headline // it begins with the line of the test
 		s = *told
 		s.Headline = headline
 	} else {
 		if l := o.leading; len(l.Steps) > 0 && exists(timeline) { // the page shows the steps of the timeline
-			s = overview.StoryOfText(o.fails[0].text)
+			s = overview.StoryOfText(o.fails[0].Text)
 			s.Cause, s.Should = l.Why, l.Should
 		}
 		s.Kind, s.Subject = string(promise.NotWorking), o.key()
@@ -94,8 +75,8 @@ func (r *runner) showFailure(in input, o *outcome, state overview.State, timelin
 	s.Warning, s.Rows, s.Promise = state == overview.Warned, []string{cmp.Or(in.name, coverage.WithoutFaults)}, cmp.Or(o.BrokenClaim, checkOf(o.key()))
 	s.AddText("Further failures", xslices.Map(o.fails[1:], failure.String)...)
 	s.AddText("Faults", o.faults(0, 0))
-	s.AddText("Stacks", o.stack...)
-	s.AddText("Output", slices.Concat(o.ends, o.lines, o.output[max(0, len(o.output)-fewLines):])...)
+	s.AddText("Stacks", o.Stack...)
+	s.AddText("Output", slices.Concat(o.Ends, o.lines, o.output[max(0, len(o.output)-fewLines):])...)
 	s.AddCommand("Replay", r.replayLine(in))
 	html, _ := os.ReadFile(timeline)
 	s.SetTimeline(html)
@@ -121,7 +102,7 @@ func (r *runner) warnOfFailed(t testing.TB, in input, o *outcome, w report.Warni
 	if gotest.KeepsArtifacts() {
 		files := r.files(t, in.plan.Seed, in.variables())
 		if r.repeats() && r.shown.HasRoom(true) {
-			_, _ = r.traced(in.attempt, files) // the page says so if a story has no timeline
+			r.traced(t, in.attempt, files) // the page says so if a story has no timeline
 		}
 		r.showFailure(in, o, overview.Warned, cmp.Or(o.files.Page, files.Page))
 	}

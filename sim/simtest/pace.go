@@ -1,7 +1,6 @@
 package simtest
 
 import (
-	"errors"
 	"slices"
 	"time"
 
@@ -18,7 +17,7 @@ import (
 func (c *Cluster) hasHadFaults() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return slices.ContainsFunc(c.script.story, func(f promise.Fault) bool { return f.Own >= 0 })
+	return slices.ContainsFunc(c.log.script.story, func(f promise.Fault) bool { return f.Own >= 0 })
 }
 
 // measurePace follows a check whose promise holds. Only the effects of services count, because a test may copy others at its end.
@@ -69,28 +68,4 @@ func (c *Cluster) ownLimit() time.Duration {
 		return 0
 	}
 	return c.cfg.Limit
-}
-
-// adoptPace gives the pace to all further runs.
-func (x *executor) adoptPace(p service.Pace) {
-	x.base.pace = time.Duration(p.Effects)
-	x.later(func() {
-		x.t.Helper()
-		for _, text := range p.Notes() {
-			x.t.Log(text)
-		}
-		for _, s := range p.Shortfalls() {
-			x.leaveOut(x.t, s.Subject, s.Text)
-		}
-	})
-}
-
-func parsePace(words []string) (time.Duration, error) {
-	if len(words) == 2 {
-		d, err := time.ParseDuration(words[1])
-		if err == nil && d > 0 && d <= 24*time.Hour {
-			return d, nil
-		}
-	}
-	return 0, errors.New(`write it with a time of at most a day, as in "` + paceKey + ` 2m"`)
 }

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/service"
 	"trial/internal/service/baseline"
 	"trial/internal/service/coverage"
 	"trial/internal/service/search"
@@ -15,8 +14,8 @@ import (
 	"trial/sim/internal/gotest"
 )
 
-// test runs what the config and the environment select, and gives the test its verdict.
-func (x *executor) test() {
+// runAll runs what the config and the environment select, and gives the test its verdict.
+func (x *executor) runAll() {
 	t, s := x.t, x.search
 	t.Helper()
 	if err := x.cfg.check(); err != nil {
@@ -53,23 +52,11 @@ func (x *executor) test() {
 	}
 }
 
-// drawsNoFaults reports whether a seed generates no faults, so that SIM_SEED alone repeats a run.
-func (c Config) drawsNoFaults() bool {
-	return c.Faults == NoFaults && !c.services && c.scenarios == nil
-}
-
-// allows reports whether the random faults include one of service.FaultKinds.
-func (c Config) allows(kind string) bool {
-	return c.Faults.kind() == service.AllFaults || c.Faults.kind() == kind
-}
-
-func (c Config) mayKill() bool { return c.allows(service.Crashes) }
-
 // tryWithoutFaults follows the seeds, unless a fault-free run has already passed. Faults can hide a bug, as when a restart ends a
 // Pause that the service has forgotten. The faults of Config.Plan stay, because the function may wait for them.
 func (x *executor) tryWithoutFaults() {
 	s := x.search
-	isNeedless := s.Calm != nil || x.passedWithoutFaults || x.cfg.Faults == NoFaults || x.cfg.realBrokers() && !x.hasServices
+	isNeedless := s.Calm != nil || x.passedWithoutFaults || x.cfg.Faults == noFaults || x.cfg.realBrokers() && !x.hasServices
 	if isNeedless || x.t.Failed() || x.passes == 0 || x.seeds.Single || s.Replays || x.cfg.scenarios != nil {
 		return
 	}
@@ -113,7 +100,7 @@ func (x *executor) planRuns() {
 		s.Count = gotest.ShortSeeds
 	}
 	p.Seed, p.Selection = s.Seed(0), x.cfg.selection()
-	p.MayKill = x.live && x.repeats() && (len(p.Selection) > 0 || x.cfg.mayKill() && !s.Single)
+	p.MayKill = x.cfg.live && x.repeats() && (len(p.Selection) > 0 || x.cfg.mayKill() && !s.Single)
 	p.Seeds = search.Seeds{Count: s.Count, Least: s.Count, For: s.Time, Draw: func(i int) search.Attempt {
 		in := x.asSeed(x.inputOf(s.Seed(i)), i)
 		in.isLast = i == min(s.Count, firstSeeds)-1
@@ -126,7 +113,7 @@ func (x *executor) planRuns() {
 	calm := x.base.withRound(coverage.WithoutFaults, nil)
 	calm.twice = true
 	p.Calm, p.Seeds.Least = new(calm.planned()), 0
-	if x.cfg.Faults == NoFaults {
+	if x.cfg.Faults == noFaults {
 		p.Seeds = search.Seeds{}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"trial/faults"
 	"trial/internal/service"
@@ -168,4 +169,22 @@ func parseSize(words []string) (size, error) {
 		}
 	}
 	return size{}, fmt.Errorf("write it as in %q or %q", countKey+" 2 10", copiesKey+" payments 1")
+}
+
+func parsePace(words []string) (time.Duration, error) {
+	if len(words) == 2 {
+		d, err := time.ParseDuration(words[1])
+		if err == nil && d > 0 && d <= 24*time.Hour {
+			return d, nil
+		}
+	}
+	return 0, errors.New(`write it with a time of at most a day, as in "` + paceKey + ` 2m"`)
+}
+
+// faultKey identifies a fault of a plan. A trigger replaces a fault's time when it fires.
+func faultKey(f faults.Fault) string {
+	if f.Anchored() {
+		f.At = 0
+	}
+	return f.When() + " " + f.String()
 }

@@ -59,7 +59,7 @@ func (p *Producer) encode(r ProducerRecord) (partition int32, key, value []byte,
 	for _, h := range r.Headers {
 		headers = append(headers, client.Header{Key: h.Key, Value: []byte(h.Value)})
 	}
-	c.script.call(c, "%s sends to %s %d: key %q, value of %d bytes, sum %08x, tombstone %v, headers %q",
+	c.call("%s sends to %s %d: key %q, value of %d bytes, sum %08x, tombstone %v, headers %q",
 		p.name(), r.Topic, partition, r.Key, len(value), crc32.ChecksumIEEE(value), r.Tombstone, r.Headers)
 	return partition, key, value, headers
 }
@@ -78,7 +78,7 @@ func recordTo(topic string, partition int, key, value string) ProducerRecord {
 func (p *Producer) Flush() {
 	c := p.c
 	leave := c.own()
-	c.script.call(c, "%s flushes", p.name())
+	c.call("%s flushes", p.name())
 	scripted.Flush(p.p)
 	end := len(p.sent)
 	leave()

@@ -66,7 +66,7 @@ func TestAProgramIsAService(t *testing.T) {
 	if o := run("MISTAKE="); o.key() != "" {
 		t.Errorf("a correct program fails: %v", o.fails)
 	}
-	if o := run("MISTAKE=commit"); o.key() == "" || !strings.Contains(o.fails[0].text, "were lost") || !strings.Contains(o.fails[0].text, "billing-1 committed offset") {
+	if o := run("MISTAKE=commit"); o.key() == "" || !strings.Contains(o.fails[0].Text, "were lost") || !strings.Contains(o.fails[0].Text, "billing-1 committed offset") {
 		t.Errorf("the mistake gives %v", o.fails)
 	}
 }
@@ -114,7 +114,7 @@ func TestPromisesOfTopicsAndRequests(t *testing.T) {
 			c.Calm()
 			check(c, invoices, c.Acked("orders").By(Key))
 		})
-		if (want == "") != (o.key() == "") || want != "" && !strings.Contains(o.fails[0].text, want) {
+		if (want == "") != (o.key() == "") || want != "" && !strings.Contains(o.fails[0].Text, want) {
 			t.Errorf("%v, want %q", o.fails, want)
 		}
 	}
@@ -142,7 +142,7 @@ func TestARequestFollowsThoseThatHadSucceeded(t *testing.T) {
 			c.Calm()
 			effects.InOrderByKey(q.Accepted())
 		})
-		if (want == "") != (o.key() == "") || want != "" && !strings.Contains(o.fails[0].text, want) || want == "" && o.unchecked() != "" {
+		if (want == "") != (o.key() == "") || want != "" && !strings.Contains(o.fails[0].Text, want) || want == "" && o.unchecked() != "" {
 			t.Errorf("%v, %s; want %q", o.fails, o.unchecked(), want)
 		}
 	}
@@ -151,7 +151,7 @@ func TestARequestFollowsThoseThatHadSucceeded(t *testing.T) {
 func TestAKindHasOnlyItsFaults(t *testing.T) {
 	for kind, allowed := range map[Faults][]faults.Action{Deployments: {faults.Stop}, Crashes: {faults.Kill, faults.Power, faults.Pause}, Network: {faults.Cut, faults.Clog, faults.Slow, faults.Reset}, Brokers: nil} {
 		for seed := range uint64(5) {
-			p, err := Config{Topics: orders, Faults: kind, services: true}.withDefaults().plan(seed)
+			p, err := Config{Topics: orders, Faults: kind}.ofLive().plan(seed)
 			if err != nil || len(p.Faults) == 0 {
 				t.Fatalf("%s: %v, %d faults", kind, err, len(p.Faults))
 			}

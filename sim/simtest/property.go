@@ -19,18 +19,12 @@ import (
 	"trial/sim/simtest/internal/property"
 )
 
-func init() {
-	property.Run = runCase
-	property.Wanted = func() (test string, draws []byte) { return childOrder().Test, childOrder().Draws }
-}
-
 // properties has the totals of each test that uses rapid. All its cases share them.
 var properties sync.Map
 
-// runnerOf returns the runner of a case. The test concludes after its last one.
-func runnerOf(c *property.Case) *runner {
-	r := newRunner(c.Test.Name(), c.Config.(Config).guided(), c.Function)
-	r.drawn = c
+// runnerOfCase returns the runner of a case. The test concludes after its last one.
+func runnerOfCase(x *test) *runner {
+	r, c := runnerOf(x), x.drawn
 	c.Test.Helper()
 	earlier, known := properties.LoadOrStore(c.Test, r.totals)
 	if known {
@@ -99,20 +93,21 @@ func (r *runner) callOf(c *property.Case) *caseCall {
 }
 
 // runCase runs a case of rapid.
-func runCase(c property.Case) (property.Outcome, error) {
+func runCase(x *test) (property.Outcome, error) {
+	c := x.drawn
 	c.Test.Helper()
-	r := runnerOf(&c)
+	r := runnerOfCase(x)
 	t, isTest := c.Test.(*testing.T)
 	defer r.reportTo(c.Test)()
 	if err := cmp.Or(r.cfg.checkGuided("rapid", "-rapid.checks"), r.cfg.check()); err != nil {
 		return property.Outcome{}, err
-	} else if r.live && (!isTest || c.Draws == nil || gotest.IsFuzzWorker()) {
+	} else if r.cfg.live && (!isTest || c.Draws == nil || gotest.IsFuzzWorker()) {
 		return property.Outcome{}, errors.New("a function that takes a *LiveCluster needs rapid.Check with a *testing.T, and the rapid version in Trial's go.mod; to fuzz it, use simtest.Fuzz")
 	}
 	if !c.Wanted && runDir == "" {
 		r.prepare(c.Test)
 	}
-	call := r.callOf(&c)
+	call := r.callOf(c)
 	in := call.chosen(c.Seed, c.Faults, c.IsStored)[0]
 	if c.Exact != nil {
 		in = r.exactly(c.Exact.Seed, c.Exact.Faults)
@@ -121,8 +116,7 @@ func runCase(c property.Case) (property.Outcome, error) {
 	case in.err != nil:
 		return property.Outcome{}, in.err
 	case c.Wanted:
-		r.call = childOrder().Call
-		r.asChild(t)
+		serveParent(t, x)
 	case runDir != "":
 		return property.Outcome{}, nil
 	case r.emptyCases == r.passes && r.passes >= mostEmptyCases:
@@ -137,7 +131,7 @@ func runCase(c property.Case) (property.Outcome, error) {
 	default:
 		o = call.try(t, in)
 	}
-	if o.skipped && !o.Discarded && !r.live { // by the testing.T, which means the whole test
+	if o.Skipped && !o.Discarded && !r.cfg.live { // by the testing.T, which means the whole test
 		t.Skip(strings.Join(o.output, "\n"))
 	}
 	out := property.Outcome{Ran: true, Draws: o.Draws, Output: escape.Text(strings.TrimSpace(o.DrawLog + strings.Join(o.output, "\n")))}
@@ -147,7 +141,7 @@ func runCase(c property.Case) (property.Outcome, error) {
 		out.Text, _, _ = strings.Cut(escape.Text(o.printed(0).String()), "\n") // the report follows rapid's
 	} else if call.discards() {
 		out.Empty = true
-	} else if out.Empty = o.skipped || o.key() == "" && o.lacksRecords(); o.key() == "" {
+	} else if out.Empty = o.Skipped || o.key() == "" && o.lacksRecords(); o.key() == "" {
 		o.output = nil
 		out.Text = o.passText()
 	}
@@ -159,7 +153,7 @@ func runCase(c property.Case) (property.Outcome, error) {
 const mostDiscarded = 2
 
 func (call *caseCall) discards() bool {
-	if call.discarded++; call.caseRuns <= 1 || call.isSingle {
+	if call.discarded++; call.drawn.Runs <= 1 || call.isSingle {
 		call.discarded = 0
 	}
 	return call.discarded > 0
@@ -187,7 +181,7 @@ func (call *caseCall) try(t *testing.T, in input) outcome {
 	case f != nil:
 		t.ArtifactDir() // its own cleanup must come later
 		t.Cleanup(x.reportFailure)
-		if call.latest = f.in.attempt; x.live {
+		if call.latest = f.in.attempt; x.cfg.live {
 			shrinkLonger()
 		}
 		return *f.small
@@ -195,7 +189,7 @@ func (call *caseCall) try(t *testing.T, in input) outcome {
 		t.FailNow()
 	case x.search.HasEnded():
 		x.facts.Undone = []string{tooLong}
-	case x.told.key() == "" && !x.told.skipped && x.told.lacksRecords():
+	case x.told.key() == "" && !x.told.Skipped && x.told.lacksRecords():
 		x.emptyCases++
 	}
 	return x.told.outcome
@@ -231,12 +225,12 @@ func (call *caseCall) again() outcome {
 	}
 	var o outcome
 	if a := call.latest; call.repeats() {
-		a.screened = call.showsScreened(f.was)
+		a.Screened = call.showsScreened(f.was)
 		o = call.repeat(a, f.was.key())
 	} else {
 		o = call.once(c.Test, a)
 	}
-	if mayRecall && o.Draws != nil && !o.skipped {
+	if mayRecall && o.Draws != nil && !o.Skipped {
 		call.known[c.Before] = append(call.known[c.Before], o)
 	}
 	call.progress.tell(call.name, "rapid is shrinking the draws")
@@ -247,9 +241,9 @@ func (call *caseCall) again() outcome {
 func (r *runner) onlyOnce(a attempt) property.Outcome {
 	o := r.once(r.drawn.Test, a)
 	out := property.Outcome{Ran: r.drawn.Begin != nil, Draws: o.Draws, Panic: o.panicked, Failed: o.key() != ""}
-	if out.Empty = o.skipped || !out.Failed && o.lacksRecords(); out.Failed {
+	if out.Empty = o.Skipped || !out.Failed && o.lacksRecords(); out.Failed {
 		out.Text = escape.Text(r.describe(a, &o, &o, shrinking{}))
-	} else if !o.skipped {
+	} else if !o.Skipped {
 		r.passed(r.drawn.Test, a, &o)
 	}
 	return out
@@ -257,38 +251,3 @@ func (r *runner) onlyOnce(a attempt) property.Outcome {
 
 // shrinkLonger gives rapid more than its 30 seconds, because one drawn number needs about a hundred runs.
 var shrinkLonger = sync.OnceFunc(func() { gotest.SetDefault("rapid.shrinktime", cmp.Or(os.Getenv("RAPID_SHRINKTIME"), "2m")) })
-
-// beginCase precedes a run in this process. Its result takes over what the function has told rapid.
-func (r *runner) beginCase() (end func(*Cluster)) {
-	if r.drawn == nil || r.drawn.Begin == nil {
-		return func(*Cluster) {}
-	}
-	r.caseRuns++
-	ending := r.drawn.Begin()
-	return func(c *Cluster) {
-		e := ending(c.exit.panicked)
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		if e.Skipped || e.Failure != "" { // rapid ends a function with a panic
-			c.fails = slices.DeleteFunc(c.fails, func(f failure) bool { return f.key == panicKey+c.exit.at })
-		}
-		if c.exit.panicked = nil; e.Failure != "" {
-			c.fails = append(c.fails, failure{"rapid " + c.exit.at, c.now(), strings.TrimSpace(e.Failure)})
-		}
-		c.seen.Draws, c.seen.Words, c.seen.DrawLog, c.seen.Discarded = e.Draws, e.Words, e.Output, e.Skipped && len(c.fails) == 0
-		c.exit.skipped = c.exit.skipped || c.seen.Discarded
-	}
-}
-
-// withCleanups is the function of Run, followed by the cleanups that it gives to rapid. They may check that run.
-func (r *runner) withCleanups(c *Cluster) error {
-	if r.drawn != nil {
-		take := laterCleanups(r.drawn.Rapid)
-		defer func() {
-			for _, f := range take() {
-				defer f()
-			}
-		}()
-	}
-	return r.fn(c)
-}

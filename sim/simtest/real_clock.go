@@ -169,20 +169,9 @@ func (k *runClock) fireTimers() {
 	}
 }
 
-// realClock is the subject of the coverage gap for a call that got real time.
-const realClock = "real clock"
-
 func realClockGap(at, callee, how string) verdict.Shortfall {
 	return verdict.Shortfall{Subject: realClock, Text: fmt.Sprintf("%s calls %s %s, which gets the real clock in simtest.Run, so faults "+
 		"and waits take no time for that code. Use Cluster.Now and Process.Sleep, or simtest.Live", at, callee, how)}
-}
-
-// clockNotes returns the lines of a failure's report about such a call.
-func (o *outcome) clockNotes() (text string) {
-	for _, gap := range xslices.Filter(o.Gaps, func(s verdict.Shortfall) bool { return s.Subject == realClock }) {
-		text += "note:   this may be the cause: " + gap.Text + "\n"
-	}
-	return text
 }
 
 // noteRealClock notes the first such call of a run, unless the standard library has made it, as for a log line.
@@ -190,9 +179,9 @@ func (c *Cluster) noteRealClock(how string) {
 	if c.realClock.Load() != nil {
 		return
 	}
-	r := c.runner
+	r := c.test
 	caller := xslices.Find(callers(), func(f *frame) bool {
-		return !r.isTest(*f) && packagePath(f.fn) != "time" && packagePath(f.fn) != "context"
+		return !r.isHarness(*f) && packagePath(f.fn) != "time" && packagePath(f.fn) != "context"
 	})
 	if caller != nil && r.originOf(caller.fn, caller.file) >= memory.Library {
 		at, callee := r.callOfUser()
@@ -203,10 +192,12 @@ func (c *Cluster) noteRealClock(how string) {
 var clockReaders = []string{"time.Now", "time.Since", "time.Until", "time.NewTimer", "time.NewTicker", "time.After", "time.AfterFunc", "time.Tick",
 	"context.WithTimeout", "context.WithTimeoutCause", "context.WithDeadline", "context.WithDeadlineCause"}
 
+var clockCalls sync.Map // the results of findRealClock
+
 // findRealClock is for platforms where the clock stays real. It follows the direct calls of a service through the user's code.
-func (r *runner) findRealClock(main any) *verdict.Shortfall {
+func findRealClock(r userCode, main any) *verdict.Shortfall {
 	key := reflect.ValueOf(main).Pointer()
-	gap, known := r.clockCalls.Load(key)
+	gap, known := clockCalls.Load(key)
 	if known {
 		return gap.(*verdict.Shortfall)
 	}
@@ -216,11 +207,11 @@ func (r *runner) findRealClock(main any) *verdict.Shortfall {
 		return frame{f.Name(), file, fmt.Sprint(line)}
 	}
 	var found *verdict.Shortfall
-	for c := range process.CallsFrom(main, func(f *runtime.Func) bool { return r.owns(frameAt(f.Entry())) && !r.isTest(frameAt(f.Entry())) }) {
+	for c := range process.CallsFrom(main, func(f *runtime.Func) bool { return r.owns(frameAt(f.Entry())) && !r.isHarness(frameAt(f.Entry())) }) {
 		if slices.Contains(clockReaders, c.Callee.Name()) {
 			found = cmp.Or(found, new(realClockGap(frameAt(c.At).at(), path.Base(c.Callee.Name()), "on "+runtime.GOOS+"/"+runtime.GOARCH)))
 		}
 	}
-	r.clockCalls.Store(key, found)
+	clockCalls.Store(key, found)
 	return found
 }

@@ -4,24 +4,12 @@ import (
 	"errors"
 	"time"
 
-	"trial/internal/service"
 	"trial/internal/service/exits"
 	"trial/internal/service/goprogram"
 	"trial/internal/service/rounds"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/bubble"
 )
-
-// repaired is what a restart, a kill or the end of a fault has repaired in one run.
-type repaired struct {
-	Exits      []exits.Exit
-	Overdue    []exits.Stop
-	Standstill service.Standstill
-	Outputs    []exits.Warning // see noteOutputs
-	Notes      []verdict.Note  // about outputs
-	Hanging    *exits.Warning  // the result of a run with a sparedStop
-}
 
 // noteExits counts the errors with which a service has ended. A panic of a function is not among them, because it fails the test.
 func (c *Cluster) noteExits(s hosted) {
@@ -77,31 +65,4 @@ func (c *Cluster) watchRaces(p *bubble.Program) {
 		e := exits.Exit{At: time.Duration(c.stage.Now()), Service: p.Name(), Machine: machine, Race: true, Cause: *race}
 		c.seen.Repaired.Exits = append(c.seen.Repaired.Exits, e)
 	})
-}
-
-// repairTotals is that of all runs that have passed.
-type repairTotals struct {
-	exits   exits.Tally
-	told    exits.Told
-	overdue int
-	outputs []verdict.Note
-	longest service.LongestStandstill
-}
-
-func (x *repairTotals) add(run string, own repaired) {
-	x.exits.Add(run, own.Exits)
-	x.longest.Add(run, own.Standstill)
-	x.overdue += len(own.Overdue)
-	for _, n := range own.Notes {
-		x.outputs = xslices.AppendNew(x.outputs, n)
-	}
-}
-
-// notes returns the notes of a pass.
-func (x *repairTotals) notes() []verdict.Note {
-	list := append(x.exits.Notes(), x.outputs...)
-	if x.overdue > 0 {
-		list = append(list, verdict.Notef("overdue-shutdowns", "%s exceeded the grace period and ended in a kill", count(x.overdue, "graceful shutdown")))
-	}
-	return append(list, verdict.Detailf("longest-stall", "").Each(x.longest.String())...)
 }

@@ -1,7 +1,6 @@
 package simtest
 
 import (
-	"bufio"
 	"cmp"
 	"errors"
 	"fmt"
@@ -11,12 +10,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"trial/internal/atomicfile"
 	"trial/internal/escape"
 	"trial/internal/phrase"
 	"trial/internal/report/overview"
 	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
@@ -26,7 +27,7 @@ import (
 // it is returned if there is no need or no way to rerun.
 func (r *runner) rerunForReport(t testing.TB, in input, again, was *outcome) *outcome {
 	t.Helper()
-	if again == nil && (r.live && !gotest.KeepsArtifacts() || !r.repeats() || was.endsTest()) {
+	if again == nil && (r.cfg.live && !gotest.KeepsArtifacts() || !r.repeats() || was.endsTest()) {
 		return was
 	} else if again == nil {
 		again = new(r.runForReport(t, in))
@@ -43,18 +44,11 @@ func (r *runner) rerunForReport(t testing.TB, in input, again, was *outcome) *ou
 func (r *runner) runForReport(t testing.TB, in input) outcome {
 	t.Helper()
 	a, files := in.attempt, r.files(t, in.plan.Seed, cmp.Or(in.replay, in.variables()))
-	traced := func(a attempt) outcome {
-		o, err := r.traced(a, files)
-		if err != nil {
-			t.Errorf("cannot write the trace: %v", err)
-		}
-		return o
-	}
+	traced := func(a attempt) outcome { return r.traced(t, a, files) }
 	again := r.explained(a, traced(a), traced)
-	if gotest.KeepsArtifacts() && again.key() != "" && !exists(files.Page) { // its process has crashed
-		f := again.fails[0]
-		files.Trace, files.Crash = "", &note{At: f.at, Key: f.key, Text: f.text}
-		r.exec(a, files, "")
+	if gotest.KeepsArtifacts() && r.procs != nil && again.key() != "" && !exists(files.Page) { // its process has crashed
+		files.Trace, files.Crash = "", &again.fails[0]
+		traced(a)
 	}
 	return again
 }
@@ -71,7 +65,7 @@ func (r *runner) report(t testing.TB, in input, o, was *outcome, how shrinking) 
 	} else if in.stored != "" {
 		b.WriteString(gotest.KeptLine(in.stored))
 	}
-	if r.live && !r.deterministic() {
+	if r.cfg.live && !r.procs.deterministic() {
 		b.WriteString("note:   without the deterministic runtime, the replay injects the same faults, but the clients may behave differently\n")
 	}
 	b.WriteString("replay: " + r.line(replay))
@@ -99,7 +93,7 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	var b strings.Builder
 	r.ignored.addRun(&a.plan, o)
 	fmt.Fprintf(&b, "%v\n", o.printed(0))
-	for _, l := range o.stack {
+	for _, l := range o.Stack {
 		b.WriteString("  " + l + "\n")
 	}
 	if o.key() == losslessKey {
@@ -107,7 +101,7 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	}
 	for i := 1; i < len(o.fails); i++ {
 		if o.followsLoss(i) { // it has no time of its own
-			fmt.Fprintf(&b, "also:   %s\n", o.printed(i).text)
+			fmt.Fprintf(&b, "also:   %s\n", o.printed(i).Text)
 		} else {
 			fmt.Fprintf(&b, "also:   %v\n", o.printed(i))
 		}
@@ -133,7 +127,7 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	}
 	b.WriteString(r.settings(a))
 	b.WriteString(engineLimits(a.plan.Engine, o.result.Notes))
-	unseen := xslices.Filter(o.ends, func(l string) bool { return !showsEvent(b.String(), l) })
+	unseen := xslices.Filter(o.Ends, func(l string) bool { return !showsEvent(b.String(), l) })
 	for _, l := range slices.Concat(unseen, o.lines) {
 		b.WriteString("log:    " + l + "\n")
 	}
@@ -145,34 +139,29 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 
 // files returns the artifacts of a failed run, in the folder that go test gives to the test.
 func (r *runner) files(t testing.TB, seed uint64, replay string) artifacts {
-	a := artifacts{Trace: filepath.Join(t.ArtifactDir(), plan.SeedString(seed)+".trace"), Story: !r.live}
+	a := artifacts{Story: !r.cfg.live}
 	if gotest.KeepsArtifacts() {
+		a.Trace = filepath.Join(t.ArtifactDir(), plan.SeedString(seed)+".trace")
 		a.Page, a.Title, a.Replay = filepath.Join(t.ArtifactDir(), pageName), t.Name(), r.line(replay)
 	}
 	return a
 }
 
-// repeats reports whether a second run of an attempt is the same.
-func (r *runner) repeats() bool { return !r.live || r.deterministic() && r.procs != nil }
-
-// fewLines is the number of lines of the service's output in a report.
-const fewLines = 10
-
 // keepOutput writes all that the test and its services have printed, and moves the trace and the timeline of a run
 // that cannot be repeated.
 func (r *runner) keepOutput(name string, o *outcome) error {
-	if !gotest.KeepsArtifacts() || !r.live {
+	if !gotest.KeepsArtifacts() || !r.cfg.live {
 		return nil
 	}
 	err := atomicfile.Save(name+".log", []byte(strings.Join(o.output, "\n")+"\n"))
 	if r.repeats() && !o.endsTest() || o.files.Trace == "" {
 		return err
 	}
-	page := move(o.files.Page, filepath.Join(filepath.Dir(name), pageName))
+	page := copyFile(o.files.Page, filepath.Join(filepath.Dir(name), pageName))
 	if errors.Is(page, fs.ErrNotExist) {
 		page = nil // the process of the run has crashed
 	}
-	return errors.Join(err, move(o.files.Trace, name+".trace"), page)
+	return errors.Join(err, copyFile(o.files.Trace, name+".trace"), page)
 }
 
 func exists(file string) bool {
@@ -180,104 +169,37 @@ func exists(file string) bool {
 	return err == nil
 }
 
-// move copies a file, since the folder of the artifacts may be on another disk.
-func move(from, to string) error {
-	b, err := os.ReadFile(from)
-	if err != nil {
-		return err
-	}
-	return atomicfile.Save(to, b)
-}
-
 // pageName is the name of a timeline among the artifacts of a subtest.
 const pageName = "timeline.html"
 
-// traced repeats an attempt and writes its trace.
-func (r *runner) traced(a attempt, files artifacts) (outcome, error) {
-	if r.live {
-		return r.exec(a, files, ""), nil
-	} else if !gotest.KeepsArtifacts() {
-		return r.runWith(a, nil, files, ""), nil
-	}
-	f, err := os.Create(files.Trace)
-	if err != nil {
-		return r.run(a, nil, ""), err
-	}
-	w := bufio.NewWriter(f)
-	o := r.runWith(a, w, files, "")
-	err = w.Flush()
-	if e := f.Close(); err == nil {
-		err = e
-	}
-	return o, err
-}
-
-// struck returns the faults of the report, without the lines that end faults.
-func (o *outcome) struck() promise.Faults {
-	return xslices.Filter(o.script.story, func(e promise.Fault) bool { return e.Own >= 0 })
-}
-
-// faults counts and lists the faults of a failure. used is shrinking.runs.
-func (o *outcome) faults(before, used int) string { return o.faultsExcept(before, used, nil) }
-
-// faultsExcept is faults, but does not list those that are shown already.
-func (o *outcome) faultsExcept(before, used int, shown promise.Faults) string {
-	n := len(o.struck())
-	if n == 0 && (before == 0 || used <= 0) {
-		return "0 faults injected\n"
-	}
-	head := count(n, "fault") + " injected"
-	if used > 0 && n < before {
-		head += fmt.Sprintf(" (shrunk from %d in %s)", before, count(used, "run"))
-	}
-	others := xslices.Filter(o.script.story, func(f promise.Fault) bool {
-		return !slices.ContainsFunc(shown, func(s promise.Fault) bool { return s.At == f.At && s.Text == f.Text })
-	})
-	left := xslices.Count(others, func(f promise.Fault) bool { return f.Own >= 0 })
-	switch isLong := n > fewFaults && !(o.live && testing.Verbose()); {
-	case left == 0:
-		return head + "\n"
-	case isLong && o.live && used <= 0 && (!o.repeats || o.endsTest()):
-		return head + "; go test -v lists them\n"
-	case isLong && used < 0:
-		return head + ", not shrunk; the replay command lists them, and shrinks them if you remove SIM_SHRUNK\n"
-	case isLong && o.live && used > 0 && n >= before:
-		return fmt.Sprintf("%s; shrinking removed none in %s, and go test -v lists them\n", head, count(used, "run"))
-	case left < n:
-		head += "; not shown above"
-	}
-	return head + ":\n" + o.script.faultList(others)
-}
-
-// reduced says which sizes shrinking has made smaller.
-func (o *outcome) reduced(sizes []size) string {
-	var all []string
-	for _, z := range o.script.sizes {
-		i := slices.IndexFunc(sizes, func(x size) bool { return x.what == z.what })
-		if i < 0 || sizes[i].n >= z.n {
-			continue
-		}
-		if name, ok := strings.CutPrefix(z.what, copiesKey+" "); ok {
-			all = append(all, fmt.Sprintf("%s of %s instead of %d", count(sizes[i].n, "instance"), name, z.n))
-		} else {
-			all = append(all, fmt.Sprintf("Count(%d) = %d", z.n, sizes[i].n))
-		}
-	}
-	if len(all) == 0 {
-		return ""
-	}
-	return "shrunk: the replay uses " + strings.Join(all, ", ") + "\n"
-}
-
-// fewFaults is the number of faults that are printed even if they were not shrunk.
-const fewFaults = 3
-
 func count(n int, what string) string { return phrase.Count(n, what) }
 
-// line returns the command that runs this test with the given environment variable.
-func (r *runner) line(env string) string {
-	if r.drawn != nil {
-		return strings.TrimSpace(gotest.Command(env, r.name) + " " + r.drawn.Replay)
+// showsEvent reports whether a report has an event with the time and the text of a log line. Events pad their times with zeros.
+func showsEvent(report, line string) bool {
+	when, text, _ := strings.Cut(line, "  ")
+	at, err := time.ParseDuration(when)
+	return err == nil && strings.Contains(report, " "+promise.When(at)+"  "+text+"\n")
+}
+
+// durationNotes returns the lines of a report about the tiny durations of the config and of some clients.
+func (r *runner) durationNotes(ofClients []string) (text string) {
+	for _, sentence := range slices.Concat(r.cfg.tinyDurations(), ofClients) {
+		text += "note:   " + sentence + "\n"
+		r.toldTiny = true
 	}
-	return gotest.Command(env, r.name)
+	return text
+}
+
+// settings lists the non-default settings that a failure needs. If those are not known, Live lists all. Run may have many
+// random ones, and lists none.
+func (r *runner) settings(a attempt) string {
+	all, head := r.cfg.differences(&a.plan), "config: this run used "
+	if a.needs != nil {
+		all = slices.DeleteFunc(all, func(s rounds.Difference) bool { return !slices.Contains(a.needs, s.Name()) })
+		head = "config: needed to reproduce this, but not necessarily wrong: "
+	}
+	if len(all) == 0 || a.needs == nil && !r.cfg.live {
+		return ""
+	}
+	return head + strings.Join(xslices.Map(all, rounds.Difference.String), ", ") + "\n"
 }

@@ -43,7 +43,7 @@ func killedAfterItsCommit(retries bool) func(*Cluster) error {
 
 func TestARerunWithoutTheKillSettlesTheCause(t *testing.T) {
 	for _, retries := range []bool{true, false} {
-		r, a, first := try(t, Config{Topics: orders, Brokers: 1, Faults: NoFaults, services: true}, killedAfterItsCommit(retries))
+		r, a, first := try(t, Config{Topics: orders, Brokers: 1, Faults: NoFaults}, killedAfterItsCommit(retries))
 		if !first.FirstLoss.NeedsRerun() || first.Told.CauseCode != "" {
 			t.Fatalf("one run cannot show the cause: %v", first.fails)
 		}

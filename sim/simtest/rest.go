@@ -40,7 +40,7 @@ func (c *Cluster) NoEndlessRebalancing() {
 // rests waits until a promise of rest is broken, or until the services have been watched for long enough.
 func (c *Cluster) rests(kind promise.Kind) {
 	where := c.where()
-	c.script.call(c, "%s", kind)
+	c.call("%s", kind)
 	isBroken := func() bool {
 		defer c.own()()
 		f := c.observe().Rest(kind, c.calmed)

@@ -8,8 +8,6 @@ import (
 	"trial/internal/report/explain"
 	"trial/internal/report/recording"
 	"trial/internal/service/ledger"
-	"trial/internal/service/promise"
-	"trial/internal/xslices"
 )
 
 // The maximum number of event lines in a failure report of Run: for a violated rule, and for a lost record.
@@ -21,14 +19,14 @@ const (
 // runStory tells what led to the violation of a rule, or how a record was lost within what the configuration allows.
 func (c *Cluster) runStory(o *outcome, rec *recording.Recording) string {
 	v := rec.Result.Violations
-	rule := len(v) > 0 && v[0].Rule != panicRule && slices.ContainsFunc(o.fails, func(f failure) bool { return f.key == v[0].Rule })
-	lost := slices.IndexFunc(o.fails, func(f failure) bool { return f.key == losslessKey })
+	rule := len(v) > 0 && v[0].Rule != panicRule && slices.ContainsFunc(o.fails, func(f failure) bool { return f.Key == v[0].Rule })
+	lost := slices.IndexFunc(o.fails, func(f failure) bool { return f.Key == losslessKey })
 	if !rule && (lost < 0 || rec.Result.Lost == 0) {
 		return ""
 	}
 	if !rule {
 		if loss, ok := c.lossToTell(rec, lost == 0); ok {
-			o.fails[lost].text = c.withExample(o.fails[lost].text, rec, loss, lost == 0)
+			o.fails[lost].Text = c.withExample(o.fails[lost].Text, rec, loss, lost == 0)
 			return o.storyText(loss.Story, mostLossLines, lost == 0)
 		}
 	}
@@ -38,23 +36,6 @@ func (c *Cluster) runStory(o *outcome, rec *recording.Recording) string {
 	}
 	s.Why = ""
 	return o.storyText(s, mostStoryLines, rule && o.key() == v[0].Rule || lost == 0)
-}
-
-// storyText returns a story in at most n lines. If it leads the report, it also gets the run's faults, unless they are many.
-func (o *outcome) storyText(s explain.Story, n int, leadsReport bool) string {
-	cause, fix := promise.Labelled("cause", s.Why), promise.Labelled("fix", strings.TrimSuffix(s.Should, "."))
-	s = s.Short(n - strings.Count(cause+fix, "\n"))
-	if planned := o.struck(); leadsReport && len(planned) <= promise.MostNeeded {
-		// The story tells a compound fault that it blames in the right order with the other events of that instant.
-		isUntold := func(f promise.Fault) bool {
-			return len(o.script.steps.Of(f)) == 0 || !slices.ContainsFunc(s.Steps, func(x explain.Step) bool { return x.At == f.At })
-		}
-		s, o.faultsInStory = s.WithFaults(o.script.faultSteps(xslices.Filter(planned, isUntold))), planned
-	}
-	if leadsReport {
-		o.leading = s
-	}
-	return strings.TrimPrefix(cause+promise.Steps(s.Steps)+fix, "\n") + "\n"
 }
 
 // lossToTell returns the first lost record. If the report begins with a failed check, it prefers the record which that names.

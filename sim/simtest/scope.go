@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"path"
-	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -31,7 +29,7 @@ var scopes sync.Map // from traceback.Family to *scope
 // enterScope labels the calling goroutine, and those that it starts, as code of a machine in this run. The deadlock watchdog reads current.
 func (c *Cluster) enterScope(machine string, current *atomic.Pointer[scope]) (leave func()) {
 	s := &scope{c, machine, traceback.Self(), traceback.Current().ID}
-	family := traceback.NewFamily("test", c.runner.name, "seed", plan.SeedString(c.seed), "in", s.name())
+	family := traceback.NewFamily("test", c.test.name, "seed", plan.SeedString(c.attempt.plan.Seed), "in", s.name())
 	catchExits()
 	current.Store(s)
 	scopes.Store(family, s)
@@ -76,32 +74,10 @@ var catchExits = sync.OnceFunc(func() { process.Redirect("os.runtime_beforeExit"
 
 func beforeExit(code int) {
 	if s := currentScope(); s != nil {
-		at, callee := s.c.runner.callOfUser()
+		at, callee := s.c.test.callOfUser()
 		s.c.fatal(at, "%s called %s, which exits with status %d; return an error instead", s.name(), callee, code)
 	}
 	(*realBeforeExit.Load())(code)
-}
-
-// callOfUser returns the innermost call in the current stack that the user's code, or else a library, has made into other code.
-func (r *runner) callOfUser() (at, callee string) {
-	frames := xslices.Filter(callers(), func(f frame) bool { return !r.isTest(f) })
-	i := slices.IndexFunc(frames, r.owns)
-	if i < 1 {
-		i = slices.IndexFunc(frames, func(f frame) bool { return r.originOf(f.fn, f.file) == memory.Library })
-	}
-	i = max(i, 1)
-	return frames[i].at(), path.Base(frames[i-1].fn)
-}
-
-// callers returns the innermost frames of the current stack.
-func callers() (all []frame) {
-	pcs := make([]uintptr, 64)
-	for frames, more := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs)]), true; more; {
-		var f runtime.Frame
-		f, more = frames.Next()
-		all = append(all, frame{f.Function, f.File, fmt.Sprint(f.Line)})
-	}
-	return all
 }
 
 // frozen returns the failure of a scope that has kept virtual time from passing, and its goroutine.
@@ -110,7 +86,7 @@ func (s *scope) frozen() (failure, goroutine) {
 	f := failure{frozenKey, unknown, fmt.Sprintf("virtual time has stopped: %s did not call a blocking simtest method for %v of real time (%s). "+
 		"In Run, code must not wait for a channel, a lock or time.Sleep; use Process.Sleep or Await, or simtest.Live. If it is only slow, raise Config.Patience",
 		s.name(), s.c.cfg.Patience, g.Status())}
-	s.c.runner.place(&f, g)
+	s.c.test.place(&f, g)
 	return f, g
 }
 
@@ -119,7 +95,7 @@ func (c *Cluster) awaitRun(done <-chan struct{}) (blocked *outcome) {
 	progress := func() int64 {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		return int64(len(c.script.calls))
+		return int64(len(c.log.script.calls))
 	}
 	for range stalls(done, c.cfg.Patience, progress) {
 		s := c.scope.Load()
@@ -127,12 +103,12 @@ func (c *Cluster) awaitRun(done <-chan struct{}) (blocked *outcome) {
 			continue
 		}
 		f, g := s.frozen()
-		waiter := xslices.Find(g.frames, func(f *frame) bool { return c.runner.originOf(f.fn, f.file) != memory.Standard })
-		if (g.waitsForChannel() || g.waitsForLock()) && waiter != nil && c.runner.originOf(waiter.fn, waiter.file) != memory.Simulator {
+		waiter := xslices.Find(g.frames, func(f *frame) bool { return c.test.originOf(f.fn, f.file) != memory.Standard })
+		if (g.waitsForChannel() || g.waitsForLock()) && waiter != nil && c.test.originOf(waiter.fn, waiter.file) != memory.Simulator {
 			c.failed(f)
 			c.mu.Lock()
 			defer c.mu.Unlock()
-			return &outcome{fails: slices.Clone(c.fails), script: c.script, lines: c.lines}
+			return &outcome{journal: journal{fails: slices.Clone(c.log.fails), script: c.log.script, lines: c.log.lines}}
 		}
 	}
 	return nil

@@ -118,10 +118,10 @@ func TestDirectCallsOfTheClockAreFoundWithoutARun(t *testing.T) {
 		t.Skip("unknown instructions")
 	}
 	r, _ := inService(t, func(*Cluster, *Process) {})
-	if gap := r.findRealClock(func() { log.Print(uptime()) }); gap == nil || !strings.Contains(gap.Text, " calls time.Since ") {
+	if gap := findRealClock(r.userCode, func() { log.Print(uptime()) }); gap == nil || !strings.Contains(gap.Text, " calls time.Since ") {
 		t.Errorf("the gap is %v", gap)
 	}
-	if gap := r.findRealClock(func(p *Process) { log.Print(); p.Sleep(1) }); gap != nil {
+	if gap := findRealClock(r.userCode, func(p *Process) { log.Print(); p.Sleep(1) }); gap != nil {
 		t.Errorf("the gap is %v", gap)
 	}
 }
@@ -148,7 +148,7 @@ func TestLockedThreadsRun(t *testing.T) {
 func TestAnExitFailsOnlyItsRun(t *testing.T) {
 	needRedirects(t)
 	_, o := inService(t, func(*Cluster, *Process) { log.New(new(strings.Builder), "", 0).Fatal("no database") })
-	if o.key() == "" || !regexp.MustCompile(`^scope_test.go:\d+: app-1 called log.*Fatal`).MatchString(o.fails[0].text) {
+	if o.key() == "" || !regexp.MustCompile(`^scope_test.go:\d+: app-1 called log.*Fatal`).MatchString(o.fails[0].Text) {
 		t.Error(o.fails)
 	}
 }
@@ -161,7 +161,7 @@ func TestAServiceHasOneGoroutine(t *testing.T) {
 		}
 		wg.Wait()
 	})
-	if o.key() != unsimulated || !regexp.MustCompile(`^scope_test.go:\d+: app-1 `).MatchString(o.fails[0].text) {
+	if o.key() != unsimulated || !regexp.MustCompile(`^scope_test.go:\d+: app-1 `).MatchString(o.fails[0].Text) {
 		t.Error(o.fails)
 	}
 }

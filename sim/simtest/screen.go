@@ -1,11 +1,6 @@
 package simtest
 
-import (
-	"sync/atomic"
-
-	"trial/clock"
-	"trial/sim/cluster/run"
-)
+import "sync/atomic"
 
 // A test is about its services and settings. Most rules are about the internals of Trial's own brokers, which its author cannot fix.
 // So most runs are screened: they skip those rules (run.RunOptions.Screened), and are repeated with all of them after anything
@@ -13,9 +8,6 @@ import (
 
 // screening counts the screened runs of a test.
 type screening struct{ runs, repeated atomic.Int64 }
-
-// testsBrokers reports whether the brokers themselves are under test. Then no run is screened or parked.
-func (c Config) testsBrokers() bool { return c.Engine != nil || c.Mutant != "" || c.scenarios != nil }
 
 // mayScreen is false once so many runs have needed a repeat that screening costs more than it saves.
 func (r *runner) mayScreen() bool {
@@ -47,16 +39,3 @@ func isSampled(i int) bool { return i == 10 || i%50 == 0 }
 
 // manyEvents makes a run so costly that its pass is not repeated to check determinism.
 const manyEvents = 100_000
-
-// park lets the run park its brokers while they are healthy. A written fault that waits for their timers, messages or files keeps
-// them awake until it strikes.
-func (c *Cluster) park() {
-	const generated = 5 * clock.Second // all that parking holds happens more often than this
-	switch {
-	case c.cfg.testsBrokers():
-	case c.cfg.Plan != nil:
-		run.Park(c.stage, clock.Duration(clock.Never))
-	default:
-		run.Park(c.stage, generated)
-	}
-}

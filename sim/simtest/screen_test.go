@@ -37,10 +37,10 @@ func TestASeedHasFewEventsAndAllocations(t *testing.T) {
 	var events uint64
 	for seed := range uint64(seeds) {
 		a := r.inputOf(seed).attempt
-		a.screened = true
-		o := r.run(a, nil, "")
+		a.Screened = true
+		o := r.repeat(a, "")
 		if events += uint64(o.result.Events); o.key() != "" {
-			t.Fatal(o.fails[0].text)
+			t.Fatal(o.fails[0].Text)
 		}
 	}
 	runtime.ReadMemStats(&after)
@@ -52,9 +52,9 @@ func TestASeedHasFewEventsAndAllocations(t *testing.T) {
 func TestScreeningSkipsOnlyTheRulesAboutBrokers(t *testing.T) {
 	r := newRunner(t.Name(), screenedConfig, billOrders)
 	a := r.inputOf(1).attempt
-	full := r.run(a, nil, "")
-	a.screened = true
-	screened := r.run(a, nil, "")
+	full := r.repeat(a, "")
+	a.Screened = true
+	screened := r.repeat(a, "")
 	if why := differ(&full, &screened); why != "" {
 		t.Error(why)
 	}
@@ -122,7 +122,7 @@ func TestTheRunWithoutFaultsIsNotCountedAmongThePasses(t *testing.T) {
 	})
 	r.screening.repeated.Store(100) // no run is screened
 	x := r.newExecutor(t)
-	if x.test(); x.passes == 0 || x.complete != x.passes {
+	if x.runAll(); x.passes == 0 || x.complete != x.passes {
 		t.Errorf("%d passes, %d with all rules", x.passes, x.complete)
 	}
 }

@@ -10,7 +10,7 @@ import (
 // seed, or fresh ones with "random". SIM_RUNS sets their number, and -short limits them to three.
 func Seeds(t testing.TB, n int) []uint64 {
 	t.Helper()
-	s := selectSeeds(t, Config{Seeds: n})
+	s := gotest.SelectSeeds(t, n, 0, false)
 	if s.Time > 0 {
 		t.Fatalf("%s: this test needs a number of runs, such as 1000, and not a time", gotest.EnvRuns)
 	}
@@ -19,9 +19,4 @@ func Seeds(t testing.TB, n int) []uint64 {
 		seeds[i] = s.Seed(i)
 	}
 	return seeds
-}
-
-func selectSeeds(t testing.TB, cfg Config) gotest.Seeds {
-	t.Helper()
-	return gotest.SelectSeeds(t, cfg.Seeds, cfg.SeedsFor, cfg.RandomSeeds)
 }

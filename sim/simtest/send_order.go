@@ -29,7 +29,7 @@ import (
 //
 // It needs [Run], because Trial can't see in which order a real client gets its records.
 func (c *Cluster) InSendOrder(topic string) {
-	c.script.call(c, "InSendOrder of %s", topic)
+	c.call("InSendOrder of %s", topic)
 	c.outsideServices("InSendOrder")
 	if c.live != nil {
 		c.misuse("InSendOrder needs simtest.Run: Trial can't see in which order a real client gets its records")

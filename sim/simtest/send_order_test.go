@@ -42,7 +42,7 @@ func TestARetryThatIsOvertakenBreaksTheSendOrder(t *testing.T) {
 		t.Fatalf("a producer without idempotence: %v", o.fails)
 	}
 	for _, fact := range []string{"orders-0@2", "orders-0@1", "retried"} {
-		if !strings.Contains(o.fails[0].text, fact) {
+		if !strings.Contains(o.fails[0].Text, fact) {
 			t.Errorf("the report lacks %s: %v", fact, o.fails[0])
 		}
 	}

@@ -39,7 +39,7 @@ func (c *Cluster) Service(name string, replicas int, main func(p *Process) error
 	} else if replicas < 1 {
 		c.misuse("service %s has %d instances; it needs at least one", name, replicas)
 	}
-	c.script.call(c, "Service %s with %d replicas", name, replicas)
+	c.call("Service %s with %d replicas", name, replicas)
 	s := &simulatedService{name: name, main: main, started: c.now()}
 	for i := range replicas {
 		m := &replica{service: s, name: fmt.Sprint(name, "-", i+1)}
@@ -48,7 +48,7 @@ func (c *Cluster) Service(name string, replicas int, main func(p *Process) error
 		s.machines = append(s.machines, m.name)
 	}
 	if c.services = append(c.services, s); c.clock == nil {
-		c.realClock.CompareAndSwap(nil, c.runner.findRealClock(main))
+		c.realClock.CompareAndSwap(nil, findRealClock(c.test.userCode, main))
 	}
 	c.beginClientFaults()
 }
@@ -72,7 +72,7 @@ type replica struct {
 	service *simulatedService
 	name    string
 	backOff clientlink.BackOff
-	trail
+	trail   trail
 }
 
 // Process is one instance of a [Cluster.Service], from its start until it exits or is killed. Its clients end with it.
@@ -129,7 +129,7 @@ func (p *Process) GroupConsumer(group, topic string, change ...func(*GroupConfig
 // fields under GroupConfig.Consumer, such as [Earliest] and [ReadCommitted].
 func (p *Process) Consumer(change ...func(*GroupConfig)) (k *StandaloneConsumer) {
 	p.start(func(c *Cluster) {
-		c.script.call(c, "Consumer of %s", p.Name())
+		c.call("Consumer of %s", p.Name())
 		c.newClient(p.Name())
 		g, err := c.stage.StandaloneConsumer(p.Name(), watchDurations(c, change)...)
 		c.must(err)

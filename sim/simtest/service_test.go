@@ -17,7 +17,7 @@ func failureOf(t *testing.T, fn func(*Cluster)) string {
 	if len(o.fails) == 0 {
 		return ""
 	}
-	return o.fails[0].text
+	return o.fails[0].Text
 }
 
 func TestTheLivesOfAService(t *testing.T) {
@@ -91,7 +91,7 @@ func TestAServiceThatBlocksIsNamed(t *testing.T) {
 		c.Service("app", 1, func(*Process) error { select {} })
 		c.RunFor(time.Second)
 	}))
-	if !o.endsTest() || !strings.HasPrefix(o.key(), frozenKey+" service_test.go:") || !strings.Contains(o.fails[0].text, "app-1 ") {
+	if !o.endsTest() || !strings.HasPrefix(o.key(), frozenKey+" service_test.go:") || !strings.Contains(o.fails[0].Text, "app-1 ") {
 		t.Error(o.fails)
 	}
 }
@@ -229,7 +229,7 @@ func TestWhichClientsRandomFaultsHit(t *testing.T) {
 
 func TestNoSeedWeakensAGuarantee(t *testing.T) {
 	for seed := range uint64(100) {
-		p, err := Config{Topics: orders, Faults: Everywhere, RandomConfigs: true}.withDefaults().plan(seed)
+		p, err := Config{Topics: orders, Faults: Everywhere, RandomConfigs: true}.ofRun().plan(seed)
 		if err != nil || p.Setting("producer.id.expiration.ms") != "" {
 			t.Fatalf("%v\n%s", err, p.String())
 		}

@@ -9,9 +9,9 @@ import (
 
 func TestServicesGetKafkasDefaults(t *testing.T) {
 	names := func(c Config, seed uint64) (names []string) {
-		p, err := c.withDefaults().plan(seed)
+		p, err := c.ofLive().plan(seed)
 		must(t, err)
-		for _, s := range c.withDefaults().differences(&p) {
+		for _, s := range c.ofLive().differences(&p) {
 			names = append(names, s.Name())
 		}
 		for _, s := range p.Settings {
@@ -23,7 +23,7 @@ func TestServicesGetKafkasDefaults(t *testing.T) {
 	}
 	for seed := range uint64(30) {
 		for _, faults := range []Faults{NoFaults, Budget, Unbounded} {
-			c := Config{Topics: orders, Faults: faults, Set: map[string]string{"retention.ms": "5000", "num.partitions": "2"}, services: true}
+			c := Config{Topics: orders, Faults: faults, Set: map[string]string{"retention.ms": "5000", "num.partitions": "2"}}
 			if got, want := names(c, seed), []string{"num.partitions", "orders:min.insync.replicas", "orders:retention.ms"}; !slices.Equal(got, want) {
 				t.Fatalf("seed %d, faults %q: %q differ from the defaults, want %q", seed, faults, got, want)
 			}
@@ -36,7 +36,7 @@ func TestServicesGetKafkasDefaults(t *testing.T) {
 
 func TestAFailureNamesTheSettingsThatItNeeds(t *testing.T) {
 	small := []Topic{{Name: "orders", Set: map[string]string{"max.message.bytes": "100", "retention.ms": "90000"}}}
-	r, a, o := try(t, Config{Topics: small, Brokers: 1, Set: map[string]string{"num.partitions": "2"}, Idle: true, services: true}, func(c *Cluster) error {
+	r, a, o := try(t, Config{Topics: small, Brokers: 1, Set: map[string]string{"num.partitions": "2"}, Idle: true}, func(c *Cluster) error {
 		p := c.Producer("p")
 		sent := p.Send("orders", "", string(make([]byte, 200)))
 		c.Await(p.Settled())
@@ -53,7 +53,7 @@ func TestAFailureNamesTheSettingsThatItNeeds(t *testing.T) {
 }
 
 func TestASettingThatOnlyChangesOneRunIsNotNeeded(t *testing.T) {
-	cfg := Config{Topics: orders, Brokers: 1, Set: map[string]string{"num.partitions": "2"}, Idle: true, services: true}
+	cfg := Config{Topics: orders, Brokers: 1, Set: map[string]string{"num.partitions": "2"}, Idle: true}
 	var unlucky uint64
 	r, a, o := try(t, cfg, func(c *Cluster) error {
 		p := c.stage.Plan()

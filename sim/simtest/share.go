@@ -88,7 +88,7 @@ type ShareConsumer struct {
 // Config.Groups sets share.auto.offset.reset=earliest.
 func (c *Cluster) ShareConsumer(name, group, topic string, change ...func(*ShareConfig)) *ShareConsumer {
 	defer c.own()()
-	c.script.call(c, "ShareConsumer %s of group %s, topic %s", name, group, topic)
+	c.call("ShareConsumer %s of group %s, topic %s", name, group, topic)
 	c.newClient(name)
 	s, err := c.stage.ShareConsumer(name, group, []string{topic}, append(watchDurations(c, change), func(cfg *ShareConfig) {
 		for _, t := range cfg.Topics {
@@ -132,7 +132,7 @@ func (s *ShareConsumer) Poll(timeout time.Duration) []ShareRecord {
 func (s *ShareConsumer) startPoll(timeout time.Duration) *scripted.SharePolled {
 	defer s.c.own()()
 	s.needPolls("Poll")
-	s.c.script.call(s.c, "%s polls for %v", s.s.Name(), timeout)
+	s.c.call("%s polls for %v", s.s.Name(), timeout)
 	p, err := s.s.Poll(clock.Duration(timeout))
 	s.c.must(err)
 	return p
@@ -156,14 +156,14 @@ func (s *ShareConsumer) Acknowledge(r ShareRecord, how Acknowledgement) {
 	if err != nil && !errors.Is(err, scripted.ErrCrashed) {
 		s.c.fatal(s.c.where(), "%s cannot acknowledge %v: %v", s.s.Name(), r.Record, err)
 	}
-	s.c.script.call(s.c, "%s: %v %s-%d@%d", s.s.Name(), how, r.Topic, r.Partition, r.Offset)
+	s.c.call("%s: %v %s-%d@%d", s.s.Name(), how, r.Topic, r.Partition, r.Offset)
 }
 
 // Commit sends the acknowledgements so far (commitSync). The operation fails with INVALID_RECORD_STATE if a lock has expired.
 func (s *ShareConsumer) Commit() *Operation {
 	defer s.c.own()()
 	s.needPolls("Commit")
-	s.c.script.call(s.c, "%s commits", s.s.Name())
+	s.c.call("%s commits", s.s.Name())
 	return s.c.operation(s.s.Commit())
 }
 

@@ -149,12 +149,12 @@ func TestMistakesWithShareConsumersAreExplained(t *testing.T) {
 			f(c)
 			return nil
 		})
-		if len(o.fails) == 0 || !strings.Contains(o.fails[0].text, want) {
+		if len(o.fails) == 0 || !strings.Contains(o.fails[0].Text, want) {
 			t.Errorf("%v, want %q", o.fails, want)
 		}
 	}
 	cfg := Config{Topics: orders, Groups: []Group{{Name: "g", Set: map[string]string{"share.delivery.count.limit": "99"}}}}
-	if _, err := cfg.withDefaults().plan(1); err == nil || !strings.Contains(err.Error(), "group g: share.delivery.count.limit must be in the range") {
+	if _, err := cfg.ofRun().plan(1); err == nil || !strings.Contains(err.Error(), "group g: share.delivery.count.limit must be in the range") {
 		t.Error(err)
 	}
 }

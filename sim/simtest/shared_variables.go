@@ -1,27 +1,18 @@
 package simtest
 
 import (
-	"cmp"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 	"time"
 
 	"trial/internal/service/baseline"
 	"trial/internal/service/exits"
-	"trial/internal/xslices"
 	"trial/sim/simtest/internal/memory"
 )
 
 // A real process begins with fresh package variables. So a panic or a standstill says nothing about the service if it disappears in a
 // control run that restores them at each start.
-
-// startsApart lets a process register its names before the variables are restored for the next one.
-const startsApart = 3 * time.Second
-
-// stopsApart lets a process return before the next one begins its stop.
-const stopsApart = 3 * time.Second
 
 // controls are the orders for these runs. The first one changes nothing for a service without package state. The second one is for
 // variables that a stop changes. The last one is for replicas that the loss of their own variables breaks.
@@ -34,7 +25,7 @@ var controls = []probeOrder{
 
 // blameVariables replaces a failure that comes from shared variables. It examines each key once, because another failure ends the test anyway.
 func (r *runner) blameVariables(a attempt, o *outcome) {
-	if r.procs == nil || !r.deterministic() || o.starts < 2 || o.frames == nil && !o.StandsStill || o.endsTest() || r.accepts(a, o) {
+	if r.procs == nil || !r.procs.deterministic() || o.starts < 2 || o.frames == nil && !o.StandsStill || o.endsTest() || r.accepts(a, o) {
 		return
 	}
 	why, known := r.blamed.Load(o.key())
@@ -49,8 +40,8 @@ func (r *runner) blameVariables(a attempt, o *outcome) {
 
 // accepts reports whether the user has accepted the first failure of a run.
 func (r *runner) accepts(a attempt, o *outcome) bool {
-	return a.tolerance != nil && !slices.ContainsFunc(r.mistakesAt(o, o.key()), func(e baseline.Entry) bool {
-		return len(a.tolerance.Mistakes.Accepting(a.tolerance.entry(e))) == 0
+	return a.Tolerance != nil && !slices.ContainsFunc(r.mistakesAt(o, o.key()), func(e baseline.Entry) bool {
+		return len(a.Tolerance.Mistakes.Accepting(a.Tolerance.entry(e))) == 0
 	})
 }
 
@@ -64,7 +55,7 @@ func (r *runner) compareWithFresh(a attempt, o *outcome) string {
 			_, cures = r.cures(other, control, o.key())
 		}
 		if cures {
-			headline, _, _ := strings.Cut(o.fails[0].text, "\n")
+			headline, _, _ := strings.Cut(o.fails[0].Text, "\n")
 			return r.sharedText(fresh.restored, o.frames) + "\n  " + headline
 		} else if control.Apart > 0 && fresh.key() == o.key() {
 			break
@@ -81,17 +72,17 @@ func (r *runner) sharedText(restored []string, stack []frame) string {
 // blameVariablesForStop rewords the warning about a stop that hangs only with shared variables. It stays a warning of its kind, because
 // that stop is not tested, and because a user may have accepted it.
 func (r *runner) blameVariablesForStop(a attempt, stop exits.Stop, w *exits.Warning) {
-	a.spared = nil
+	a.Spared = nil
 	isOverdue := func(o outcome) bool {
 		return slices.ContainsFunc(o.Repaired.Overdue, func(s exits.Stop) bool { return s.Machine == stop.Machine })
 	}
 	for _, apart := range []time.Duration{0, startsApart} {
-		a.probe = &probeOrder{Fresh: []memory.Origin{memory.Own}, Apart: apart}
+		a.Probe = &probeOrder{Fresh: []memory.Origin{memory.Own}, Apart: apart}
 		fresh := r.repeat(a, "")
 		if len(fresh.restored) == 0 || !fresh.Complete || isOverdue(fresh) {
 			continue
 		}
-		a.probe = &probeOrder{Apart: apart}
+		a.Probe = &probeOrder{Apart: apart}
 		shared := r.repeat(a, "")
 		if isOverdue(shared) {
 			w.Stack = slices.Insert(w.Stack, 0, w.Headline)
@@ -103,27 +94,12 @@ func (r *runner) blameVariablesForStop(a attempt, stop exits.Stop, w *exits.Warn
 
 // cures reports whether a control run gets past a failure that the same run has with shared variables.
 func (r *runner) cures(a attempt, control probeOrder, key string) (fresh outcome, ok bool) {
-	a.probe = &control
+	a.Probe = &control
 	fresh = r.repeat(a, key)
-	if len(fresh.restored) == 0 || fresh.skipped || slices.Contains(fresh.keys(), key) {
+	if len(fresh.restored) == 0 || fresh.Skipped || slices.Contains(fresh.keys(), key) {
 		return fresh, false
 	}
-	a.probe = &probeOrder{Apart: control.Apart, AtReturn: control.AtReturn}
+	a.Probe = &probeOrder{Apart: control.Apart, AtReturn: control.AtReturn}
 	shared := r.repeat(a, key)
-	return fresh, shared.key() == key && (fresh.Complete || fresh.key() != "" && fresh.fails[0].at > shared.fails[0].at)
-}
-
-// likeliest returns a few variables: those of the packages in the stack of a panic, and the user's own, unless there are only others.
-func (r *runner) likeliest(variables []string, stack []frame) []string {
-	const most = 4
-	var list []string
-	add := func(fits func(string) bool) {
-		list = append(list, xslices.Filter(variables, func(v string) bool { return fits(v) && !slices.Contains(list, v) })...)
-	}
-	for _, f := range stack {
-		add(func(v string) bool { return packagePath(v) == packagePath(f.fn) })
-	}
-	add(func(v string) bool { return r.originOf(v, "") == memory.Own })
-	n := min(cmp.Or(len(list), len(variables)), most)
-	return xslices.Map(append(list, variables...)[:n], path.Base)
+	return fresh, shared.key() == key && (fresh.Complete || fresh.key() != "" && fresh.fails[0].At > shared.fails[0].At)
 }

@@ -8,9 +8,11 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/service"
+	"trial/internal/service/rounds"
 	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // shrinking says how a reported attempt was shrunk.
@@ -40,20 +42,18 @@ func (x *executor) shrinkFirst(in *input, found *search.Outcome, rerun func(atte
 func (x *executor) shrink(found *search.Outcome, rerun func(attempt) outcome) (attempt, *outcome, shrinking) {
 	run := ranOf(found)
 	start := run.in.attempt
-	start.hasty, start.screened = run.WaitedInVain || run.CutShort > 0, x.showsScreened(&run.outcome)
+	start.Hasty, start.Screened = run.WaitedInVain || run.CutShort > 0, x.showsScreened(&run.outcome)
 	for {
 		small, how := x.shrinkFrom(found, start)
-		if small.hasty, small.screened = false, false; how.runs < 0 {
+		if small.Hasty, small.Screened = false, false; how.runs < 0 {
 			return small, nil, how
 		}
-		if again := rerun(small); again.key() == found.Key || !start.hasty && !start.screened {
+		if again := rerun(small); again.key() == found.Key || !start.Hasty && !start.Screened {
 			return small, &again, how
 		}
-		start.hasty, start.screened = false, false // with those faults the record is only late, or a rule explains its fate
+		start.Hasty, start.Screened = false, false // with those faults the record is only late, or a rule explains its fate
 	}
 }
-
-func (r *runner) repeatWhole(a attempt) outcome { return r.repeat(a, "") }
 
 var unlimited = search.Cost{Runs: math.MaxInt, Virtual: math.MaxInt64}
 
@@ -127,11 +127,11 @@ type shrinker struct {
 }
 
 func (s *shrinker) passes(o *outcome) {
-	if s.r.live {
+	if s.r.cfg.live {
 		s.order()
 	}
 	s.situation()
-	if s.r.live {
+	if s.r.cfg.live {
 		s.few(o)
 		if len(s.best.plan.Faults) <= 1 {
 			s.smaller(o.script.sizes)
@@ -143,7 +143,7 @@ func (s *shrinker) passes(o *outcome) {
 	s.fewer()
 	s.called()
 	s.milder()
-	if s.r.live {
+	if s.r.cfg.live {
 		s.smaller(o.script.sizes)
 	}
 }
@@ -161,7 +161,7 @@ func (s *shrinker) try(a attempt) bool {
 // takeRound takes that of the best candidate, whose sudden kill was derived again.
 func (s *shrinker) takeRound() {
 	if s.Best != nil && len(s.Best.Schedule) > 0 {
-		s.best.round, s.best.window = s.Best.Schedule[0], s.Best.Window
+		s.best.round, s.best.Window = s.Best.Schedule[0], s.Best.Window
 	}
 }
 
@@ -280,4 +280,73 @@ func (s *shrinker) smaller(sizes []size) {
 			}
 		}
 	}
+}
+
+// unroll replaces the repetition by the faults that it added, so that each can be removed on its own.
+func (s *shrinker) unroll() {
+	if !s.best.repeatsFaults || s.IsOver() {
+		return
+	}
+	a := s.best
+	a.plan, a.repeatsFaults = a.plan.Clone(), false
+	if s.try(a) {
+		return
+	}
+	key := s.best.shrunk() // the passes come here again for each later candidate
+	if _, isKnown := s.repeated[key]; !isKnown && !s.IsOver() {
+		s.repeated[key] = s.r.repeat(s.best, s.found.Key).script.repeated
+	}
+	for _, line := range s.repeated[key] {
+		if err := a.applyPart(line); err != nil {
+			return
+		}
+	}
+	a.plan.Faults = a.plan.Faults.Sorted()
+	if s.try(a) {
+		s.fewer()
+		s.milder()
+		s.singles()
+	}
+}
+
+// needs returns the names of the settings without which the best attempt does not fail in the same way.
+// The attempt keeps all its settings, because the test function may rely on them. These runs do not count for the limits of shrinking.
+func (s *shrinker) needs() []string {
+	names := []string{}
+	fails := func(p plan.Plan, _ rounds.Differences) bool {
+		a := s.best
+		a.plan = p
+		return s.try(a)
+	}
+	for _, d := range s.r.cfg.differences(&s.best.plan).Needed(s.best.plan, fails) {
+		a := s.best
+		a.plan = a.plan.Clone()
+		if d.Reset(&a.plan); s.allowsLoss(d) || s.decidesOnOtherSeeds(s.best, a) {
+			names = append(names, d.Name())
+		}
+	}
+	return names
+}
+
+// allowsLoss reports whether the brokers have lost records in a way that only this setting allows. Such losses rarely recur on other seeds.
+func (s *shrinker) allowsLoss(d rounds.Difference) bool {
+	o := ranOf(s.found)
+	return slices.ContainsFunc(o.Durability.Risks, func(r run.Risk) bool { return r.Setting == d.Key+"="+d.Value && run.Allows(r, &o.result) })
+}
+
+// decidesOnOtherSeeds reports whether most other seeds fail with a setting, and none fails without it. Any setting can change the
+// timing of one run, and so hide a race that has nothing to do with it.
+func (s *shrinker) decidesOnOtherSeeds(with, without attempt) bool {
+	const seeds = 5
+	failures := func(a attempt) (n int) {
+		for range seeds {
+			a.plan.Seed++
+			fails := s.Try(s.candidate(a))
+			if fails {
+				n++
+			}
+		}
+		return n
+	}
+	return failures(without) == 0 && failures(with) > seeds/2
 }

@@ -10,7 +10,7 @@ import (
 
 // The faults that the failure names come first, then kills at moments of clients, then faults of services.
 func TestLikelyFaultsAreTriedFirst(t *testing.T) {
-	p, err := Config{Topics: orders}.withDefaults().plan(1)
+	p, err := config{Topics: []topicConfig{{Name: "orders"}}}.withDefaults(false).plan(1)
 	if err != nil {
 		t.Fatal(err)
 	}

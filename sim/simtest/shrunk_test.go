@@ -8,7 +8,7 @@ import (
 )
 
 func TestTheReplayLineHasTheShrunkAttempt(t *testing.T) {
-	p, err := Config{Topics: orders, Faults: Unbounded, services: true}.withDefaults().plan(5)
+	p, err := Config{Topics: orders, Faults: Unbounded}.ofLive().plan(5)
 	must(t, err)
 	milder := p.Faults[9]
 	milder.At++
@@ -36,7 +36,7 @@ func TestTheReplayLineHasTheShrunkAttempt(t *testing.T) {
 
 func TestShrinkingSaysThatItHasReachedALimit(t *testing.T) {
 	for want, cfg := range map[string]Config{"2 runs (Config.ShrinkRuns)": {ShrinkRuns: 2}, "1s of virtual time (Config.ShrinkTime)": {ShrinkTime: time.Second}, "": {}} {
-		cfg.Topics, cfg.services = orders, true
+		cfg.Topics = orders
 		r, a, o := try(t, cfg, needsBoth)
 		if _, how := shrinkRun(t, r, a, o); !strings.Contains(how.note, want) || (how.note == "") != (want == "") {
 			t.Errorf("%+v, want %q", how, want)

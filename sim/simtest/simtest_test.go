@@ -5,10 +5,8 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -72,18 +70,21 @@ func TestAUsersTest(t *testing.T) {
 	}
 }
 
+func newRunner(name string, cfg Config, fn any) *runner { return runnerOf(newTest(name, cfg, fn)) }
+
+func (c Config) ofRun() config  { return c.internal().withDefaults(false) }
+func (c Config) ofLive() config { return c.internal().withDefaults(true) }
+
 // try runs a function once, with the first seed of the test.
 func try(t *testing.T, cfg Config, fn func(*Cluster) error) (*runner, attempt, outcome) {
 	t.Helper()
-	r := &runner{cfg: cfg.withDefaults(), fn: fn, name: t.Name(), totals: &totals{}}
-	_, file, _, _ := runtime.Caller(0)
-	r.dirs = []string{path.Dir(file)}
+	r := newRunner(t.Name(), cfg, fn)
 	p, err := r.cfg.plan(Seeds(t, 1)[0])
 	if err != nil {
 		t.Fatal(err)
 	}
 	a := attempt{plan: p}
-	return r, a, r.run(a, nil, "")
+	return r, a, r.repeat(a, "")
 }
 
 // shortfalls returns why parts of a run have checked nothing.
@@ -167,10 +168,10 @@ func TestPermittedLossesFailLosslessTests(t *testing.T) {
 		t.Errorf("without Lossless: %v, %d lost", o.fails, o.result.Lost)
 	}
 	r, a, o := try(t, Config{Topics: orders, Lossless: true}, lose)
-	if o.key() != "lossless" || o.result.Lost != 1 || !(Config{WantFailure: "1 acknowledged record is lost"}).isWanted(&o) {
+	if o.key() != "lossless" || o.result.Lost != 1 || !o.isWanted(Config{WantFailure: "1 acknowledged record is lost"}.internal()) {
 		t.Errorf("with Lossless: %v", o.fails)
 	}
-	o = r.runWith(a, nil, artifacts{Story: true}, "")
+	o = r.traced(t, a, artifacts{Story: true})
 	for _, want := range []string{"p sent orders-0@0 ", "(acks=1)", "FAULT: the network drops all packets", " became the leader of orders-0. Its log ended at offset 0, so it did not have the record"} {
 		if !strings.Contains(o.story, want) || strings.Count(o.story, "\n") > mostLossLines {
 			t.Errorf("the report does not say %q, or is too long:\n%s", want, o.story)
@@ -188,7 +189,7 @@ func TestNondeterminismIsSaidWithTheFirstCallThatDiffers(t *testing.T) {
 		c.Await(p.Acked(1))
 		return nil
 	})
-	second := r.run(a, nil, "")
+	second := r.repeat(a, "")
 	why := differ(&first, &second)
 	if !strings.Contains(why, "Call 3 of the function") || !strings.Contains(why, "sends to orders") || !strings.Contains(why, "no map iteration order") {
 		t.Errorf("it says: %s", why)
@@ -225,7 +226,7 @@ func TestShrinkingLeavesOutTheFunctionsFaultsAndThePlans(t *testing.T) {
 	if used == 0 || used > 40 || len(small.plan.Faults) != 0 || !slices.Equal(slices.Sorted(slices.Values(small.skip)), []int{1, 3}) {
 		t.Errorf("%d runs, faults left in the plan:\n%sleft out of the function: %v", used, small.plan.Faults, small.skip)
 	}
-	again := r.run(small, nil, "")
+	again := r.repeat(small, "")
 	told := again.faults(9, used)
 	if len(again.struck()) != 2 || !strings.Contains(told, "the leader of orders-0 (n") || !strings.Contains(told, "2 faults injected (shrunk from 9 in") {
 		t.Errorf("it tells:\n%s", told)
@@ -233,7 +234,7 @@ func TestShrinkingLeavesOutTheFunctionsFaultsAndThePlans(t *testing.T) {
 }
 
 func TestPlanFilesReadBack(t *testing.T) {
-	p, err := Config{Topics: orders, Faults: Unbounded}.withDefaults().plan(5)
+	p, err := Config{Topics: orders, Faults: Unbounded}.ofRun().plan(5)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -298,7 +299,7 @@ func TestConfigsThatCannotBe(t *testing.T) {
 			p.Faults = faults.Schedule{{Action: faults.Kill, Left: []faults.Target{{Node: "n7"}}, For: 1}}
 		}}, "n7"},
 	} {
-		if _, err := x.cfg.withDefaults().plan(1); err == nil || !strings.Contains(err.Error(), x.want) {
+		if _, err := x.cfg.ofRun().plan(1); err == nil || !strings.Contains(err.Error(), x.want) {
 			t.Errorf("error %v, want %q", err, x.want)
 		}
 	}
@@ -308,7 +309,7 @@ func TestConfigsThatCannotBe(t *testing.T) {
 var role = regexp.MustCompile(`(?:leader|follower) of (\S+)-[0-9]+`)
 
 func TestWhatIsDrawnAndWhatIsNot(t *testing.T) {
-	cfg := Config{Topics: orders, Faults: Unbounded, Set: map[string]string{"replica.lag.time.max.ms": "4000", "min.insync.replicas": "1"}}.withDefaults()
+	cfg := Config{Topics: orders, Faults: Unbounded, Set: map[string]string{"replica.lag.time.max.ms": "4000", "min.insync.replicas": "1"}}.ofRun()
 	lags := map[string]bool{}
 	for seed := range uint64(20) {
 		p, err := cfg.plan(seed)
@@ -347,7 +348,7 @@ func TestChangesOfAProducersConfig(t *testing.T) {
 	}
 }
 
-func withError(fn any) func(*Cluster) error { return newRunner("", Config{}, fn).fn }
+func withError(fn any) func(*Cluster) error { return newTest("", Config{}, fn).fn.(steppedFunction) }
 
 func must(t *testing.T, err error) {
 	t.Helper()

@@ -15,20 +15,6 @@ import (
 	"trial/sim/cluster/where"
 )
 
-// survey is what a run tells the search of situations.
-type survey struct {
-	Services  []service.Service
-	Events    []faults.Action // that the load allows
-	Timed     bool            // a check has a deadline
-	Deviates  bool            // see rounds.Injector.Deviation
-	Healthy   time.Duration   // a time at which the services work, and most of the load is still to come
-	FirstRead time.Duration   // just before a service got its first record
-	Missed    string          // see rounds.Injector.Missed
-	Outlasted bool            // see rounds.Injector.Outlasted
-	Misplaced []string        // see promise.Witness.Misplaced
-	Pace      service.Pace
-}
-
 // situation is the state of a run that has one.
 type situation struct {
 	rounds.Injector

@@ -1,151 +1,42 @@
 package simtest
 
 import (
-	"hash/maphash"
-	"math/bits"
-	"runtime"
-	"slices"
-
-	"trial/clock"
 	"trial/faults"
-	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )
 
-// A step of a service is a poll, call, send or commit, and its call stack identifies it. A run records the injection points that the
-// services reach between their steps, so that a repeat can aim a fault at one of them; see aims.go.
-
-// gap is an injection point of a service, whenever and in whichever instance it is reached.
-type gap struct {
-	moment            faults.RequestFault
-	from, to          uint64 // the latest step and, at a call, the one before it
-	inPoll, afterPoll bool   // whether each of these is a poll
-	after             aftermath
-}
-
-// aftermath is the latest fault before a gap. The code that starts a service also recovers it, but then finds other state.
-type aftermath struct {
-	action faults.Action
-	isOwn  bool // it hit this instance
-}
-
-// visit is one occurrence of a gap, in the terms of a fault that waits for it.
-type visit struct {
-	machine string
-	at      clock.Instant // of the plan
-	skip    int           // the same moment came so often since then
-}
-
-type visited struct {
-	gap
-	count  int
-	sample []visit
-}
-
-// stepLog has the gaps of a run, in the order of their first visits.
-type stepLog struct {
-	gaps  []*visited
-	index map[gap]*visited
-	// latest is the latest fault, unless the run has so many that none explains what follows.
-	latest    run.Struck
-	isCrowded bool
-	isCalm    bool     // the plan has no faults, but Calm waits as it would for an aimed one
-	pairs     []uint64 // hashes of each fault's action with the step at which it hit an instance
-}
-
-// trail is the part of a stepLog for one instance.
-type trail struct {
-	from, to          uint64
-	inPoll, afterPoll bool
-	recent            []reached // within the latest millisecond of the plan
-	// left is a gap after a step. If the next step follows at once, the gap before that one is the same.
-	left *reached
-}
-
-type reached struct {
-	gap
-	visit
-	now clock.Instant
-}
-
-var stepSeed = maphash.MakeSeed() // the hashes are only compared
-
 func (c *Cluster) watchSteps(a attempt) {
-	if !a.recordsSteps {
+	if !a.RecordsSteps {
 		return
 	}
-	c.steps = &stepLog{index: map[gap]*visited{}, isCrowded: len(a.plan.Faults) > fewFaults, isCalm: len(a.plan.Faults) == 0}
+	c.steps = newStepLog(len(a.plan.Faults) == 0, len(a.plan.Faults) > fewFaults)
 	run.WatchMoments(c.stage, func(machine string, moment faults.RequestFault) { c.noteMoment(c.replicas[machine], moment) })
 }
 
 // noteStep records that a service is about to take a step.
 func (c *Cluster) noteStep() {
-	if c.thread == nil || c.steps == nil {
-		return
+	if c.thread != nil && c.steps != nil {
+		c.thread.replica.trail.step()
 	}
-	var stack [12]uintptr // enough to tell steps apart that go through the same helper function
-	runtime.Callers(2, stack[:])
-	t := &c.thread.replica.trail
-	t.from, t.afterPoll, t.to, t.inPoll = t.to, t.inPoll, maphash.Comparable(stepSeed, stack), false
 }
 
 // noteMoment records that an instance is at an injection point.
 func (c *Cluster) noteMoment(r *replica, moment faults.RequestFault) {
-	log, t, now, origin := c.steps, &r.trail, c.now(), c.clientFaults.origin
-	if log == nil || c.stoppedFaults {
-		return
-	}
-	x := reached{gap{moment: moment, to: t.to, inPoll: t.inPoll}, visit{machine: r.name, at: clock.Instant(clock.Ms(max(now.Sub(origin)-1, 0).Ms()))}, now}
-	if moment.Kind == faults.CallRequest { // a client sends its requests in the background, whatever its service did earlier
-		x.from, x.afterPoll = t.from, t.afterPoll
-	}
-	x.after = aftermath{log.latest.Fault.Action, slices.Contains(log.latest.Nodes, r.name)}
-	for len(t.recent) > 0 && t.recent[0].now < origin.Add(clock.Duration(x.at)) {
-		t.recent = t.recent[1:]
-	}
-	for _, earlier := range slices.Backward(t.recent) {
-		if earlier.moment == moment && earlier.at == x.at {
-			x.skip += earlier.skip + 1
-			break
-		} else if earlier.moment == moment {
-			x.skip++
-		}
-	}
-	t.recent = append(t.recent, x)
-	if t.left != nil && (t.left.now < now || moment.When == faults.After) {
-		log.add(*t.left)
-	}
-	if t.left = nil; moment.When == faults.After {
-		t.left = &x
-	} else {
-		log.add(x)
-	}
-}
-
-// add keeps the first 16 visits of a gap, and eight more each time that their number doubles.
-func (log *stepLog) add(x reached) {
-	g := log.index[x.gap]
-	if g == nil {
-		g = &visited{gap: x.gap}
-		log.index[x.gap], log.gaps = g, append(log.gaps, g)
-	}
-	if g.count++; g.count%(1<<max(bits.Len(uint(g.count))-4, 0)) == 0 {
-		g.sample = append(g.sample, x.visit)
+	if c.steps != nil && !c.stoppedFaults {
+		c.steps.reach(&r.trail, r.name, moment, c.clientFaults.origin, c.now())
 	}
 }
 
 // noteStrike records a fault that has begun.
 func (c *Cluster) noteStrike(f run.Struck) {
-	log := c.steps
-	if log == nil {
+	if c.steps == nil {
 		return
 	}
-	if !log.isCrowded {
-		log.latest = f
-	}
+	var hit []*trail
 	for _, node := range f.Nodes {
 		if r := c.replicas[node]; r != nil {
-			log.pairs = xslices.AppendNew(log.pairs, maphash.Comparable(stepSeed, gap{to: r.to, after: aftermath{action: f.Fault.Action}}))
+			hit = append(hit, &r.trail)
 		}
 	}
+	c.steps.strike(f, hit)
 }

@@ -201,5 +201,5 @@ func TestCalmEndsAlthoughAServiceKeepsSending(t *testing.T) {
 	})
 	in := r.inputOf(1)
 	must(t, in.applyShrunk(repeatLine+"; 20s kill service 1 for 20s"))
-	says(t, r.run(in.attempt, nil, ""), "")
+	says(t, r.repeat(in.attempt, ""), "")
 }

@@ -53,7 +53,7 @@ func (x *executor) keptFailures() (list []search.Kept) {
 		if e.Trial != "" { // the others are for the trials of programs in this folder
 			a, _ := x.Parse(e.Seed, e.Faults) // its run reports the error
 			in := a.Own.(input)
-			x.cfg.migrate(&in.attempt, in.quickRestarts || e.Version < service.SessionsAwaited)
+			in.migrate(x.cfg, in.quickRestarts || e.Version < service.SessionsAwaited)
 			add(e, in)
 		}
 	}
@@ -80,7 +80,7 @@ func (r *runner) aimAgain(stored input, passed *ran) (list []input) {
 	}
 	if timed := stored.round.WithoutShape(); len(timed) == 0 { // shrinking has removed the faults that may hit now
 		add(service.Schedule{nil, service.Round(r.inputOf(stored.plan.Seed).plan.Faults)}, true)
-	} else if now := passed.survey; now != nil { // the load may begin at another time
+	} else if now := passed.Survey; now != nil { // the load may begin at another time
 		add(service.Schedule{stored.round.Shifted(clock.Instant(now.Healthy).Sub(timed[0].At)), both[1]}, false)
 	}
 	// Older cases number their instances, and another service may have taken those numbers since.
@@ -137,18 +137,11 @@ func (r *runner) readStored(file string) (attempt, error) {
 		return a, err
 	}
 	a.plan.Faults, a.needs = stored, nil
-	r.cfg.migrate(&a, a.quickRestarts)
+	a.migrate(r.cfg, a.quickRestarts)
 	if mode == plan.Budget && a.plan.Mode == plan.Lossless { // the other budget may skip a fault that the failure needs
 		a.plan.Mode = mode
 	}
 	return a, validate(&a.plan)
-}
-
-// migrate gives an old regression case the quick restarts that the test had by default when the case was saved.
-func (c Config) migrate(a *attempt, isOld bool) {
-	if a.quickRestarts = isOld && c.Engine == nil && !c.mirrorsKafka(); a.quickRestarts {
-		a.plan.ImplyQuickRestart()
-	}
 }
 
 // mayStore reports whether the config lets a failure be stored. If it expects a failure, another failure would hide the wanted one.
@@ -159,7 +152,7 @@ func (r *runner) mayStore(in input, isWanted bool) bool {
 
 // isStorable reports whether a failure becomes a regression case: it must also repeat.
 func (r *runner) isStorable(in input, o *outcome) bool {
-	return r.mayStore(in, r.cfg.isWanted(o)) && r.repeats() && !o.endsTest() && !strings.HasPrefix(o.key(), misuseKey)
+	return r.mayStore(in, o.isWanted(r.cfg)) && r.repeats() && !o.endsTest() && !strings.HasPrefix(o.key(), misuseKey)
 }
 
 // store saves the attempt of an outcome as a regression case, and returns its file or "".
@@ -168,14 +161,12 @@ func (r *runner) store(t testing.TB, a attempt, o *outcome) string {
 	a.plan.Faults = o.script.byName(a.plan.Faults)
 	if whole := a; len(a.skip) > 0 { // the corrected function may wait for the effects of its own faults
 		whole.skip = nil
-		if again := r.repeat(whole, o.key()); again.key() == o.key() && r.cfg.isWanted(o) == r.cfg.isWanted(&again) {
+		if again := r.repeat(whole, o.key()); again.key() == o.key() && o.isWanted(r.cfg) == again.isWanted(r.cfg) {
 			a = whole
 		}
 	}
 	return r.regressionCases().Keep(t, a.plan.Seed, r.caseText(a))
 }
-
-func (r *runner) regressionCases() gotest.Store { return gotest.StoreOf(r.name, r.call) }
 
 // caseText returns the file of a regression case.
 func (r *runner) caseText(a attempt) string {
@@ -201,4 +192,14 @@ func (r *runner) announce(t testing.TB, in *input, o *outcome) (reported func())
 		report += gotest.KeptLine(in.stored)
 	}
 	return gotest.Announce(t, report, replay)
+}
+
+// absentInstance returns an instance that the faults of a complete run name, but the test hasn't started, or "".
+func (run *ran) absentInstance() string {
+	for _, t := range targetsOf(run.in.plan.Faults...) {
+		if name, ok := t.InstanceName(); ok && !slices.Contains(run.Instances, name) && !slices.Contains(run.Clients, name) {
+			return name
+		}
+	}
+	return ""
 }

@@ -35,7 +35,7 @@ func TestALosslessFailureNamesOneRecordByItsPlace(t *testing.T) {
 	cfg := storyConfig(NoFaults, "2")
 	cfg.Lossless = true
 	o, _ := runTold(t, cfg, 1, crashAtFirstAck(effectWorker("1", false)))
-	text := o.fails[0].text + "\n" + o.story
+	text := o.fails[0].Text + "\n" + o.story
 	hasInOrder(t, text, `The first is orders-\d@0 \(value "order \d"\), sent by shop`, "cause: the brokers", `n\d lost power`, `Only n\d had written`, "did not have the record")
 	if names := slices.Compact(firstRecord.FindAllString(text, -1)); len(names) != 1 || regexp.MustCompile(`record \d+/\d+`).MatchString(text) {
 		t.Errorf("the report names %q, or an internal id:\n%s", names, text)

@@ -43,17 +43,17 @@ func gatherEvidence(t *testing.T, cfg Config, seed uint64, program func(*Cluster
 	var trace strings.Builder
 	rec, done := &recording.Recording{Plan: p}, make(chan struct{})
 	go func() { // a failed check may end its goroutine
-		c, opts := r.cluster(attempt{plan: p}), rec.Options()
+		c, opts := newCluster(r.test, attempt{plan: p}, hooks{}), rec.Options()
 		opts.Trace = &trace
 		c.open(attempt{plan: p}, opts)
 		defer func() {
 			c.ending()
-			c.finish("")
+			c.finish()
 			promise.AddNames(rec, c.stage)
 			c.endThreads()
 			close(done)
 		}()
-		c.play(r.fn)
+		c.play(r.fn.(steppedFunction))
 	}()
 	<-done
 	return append(traceEvents(trace.String(), rec), requestEvents(rec)...)
@@ -312,7 +312,7 @@ func TestEveryLineOfAStoryIsAnEventOfItsRun(t *testing.T) {
 				}
 				found++
 				all := gatherEvidence(t, row.cfg, seed, row.program)
-				for _, story := range []string{o.fails[0].text, o.story} {
+				for _, story := range []string{o.fails[0].Text, o.story} {
 					if lines := all.unfounded(story); lines != nil {
 						t.Errorf("seed %d: the run has no event for\n%s\nin\n%s", seed, strings.Join(lines, "\n"), story)
 					}

@@ -105,14 +105,14 @@ func runTold(t *testing.T, cfg Config, seed uint64, program func(*Cluster)) (out
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := r.runWith(attempt{plan: p}, nil, artifacts{Story: true}, "")
+	o := r.traced(t, attempt{plan: p}, artifacts{Story: true})
 	return o, ran
 }
 
 // reportOf returns the failures of a run with their stories.
 func reportOf(o outcome) (text string) {
 	for _, f := range o.fails {
-		text += f.text + "\n"
+		text += f.Text + "\n"
 	}
 	return text + o.story
 }

@@ -85,7 +85,7 @@ func (x *executor) tellRun(judged *search.Outcome) {
 	x.tiny = xslices.Union(x.tiny, o.TinyDurations)
 	x.showAccepted(in, judged.Met)
 	switch x.told = run; {
-	case o.skipped && x.drawn != nil: // rapid draws another case
+	case o.Skipped && x.drawn != nil: // rapid draws another case
 	case in.err != nil:
 		t.Error(escape.Text(in.err.Error()))
 	case judged.Result == search.Interrupted:
@@ -99,10 +99,10 @@ func (x *executor) tellRun(judged *search.Outcome) {
 		x.tellPass(judged)
 	case run.differs != "":
 		t.Error(escape.Text(run.differs + "\n" + run.clockNotes() + "replay: " + x.replayLine(in)))
-		if o.key() != "" && x.live {
+		if o.key() != "" && x.cfg.live {
 			x.report(t, in, x.rerunForReport(t, in, nil, o), o, shrinking{runs: -1})
 		}
-	case o.skipped:
+	case o.Skipped:
 		x.showRun(in, o, overview.Unchecked)
 		x.skip, x.skipped = cmp.Or(strings.TrimSpace(strings.Join(o.output, "\n")), judged.Missed), x.skipped+1
 	case o.key() == clientLock:
@@ -146,7 +146,7 @@ func (x *executor) tellPass(judged *search.Outcome) {
 	x.hasServices = x.hasServices || o.Services > 0
 	if judged.Misplaced && !x.misplaced {
 		x.misplaced = true
-		x.warnOfPassed(t, in, search.Misplaced(strings.Join(o.survey.Misplaced, "\n")))
+		x.warnOfPassed(t, in, search.Misplaced(strings.Join(o.Survey.Misplaced, "\n")))
 	}
 }
 
@@ -162,13 +162,13 @@ func (x *executor) warnIfMissed(replay *ran) {
 func (x *executor) failed(judged *search.Outcome) {
 	t, in, o := x.t, ranOf(judged).in, &ranOf(judged).outcome
 	t.Helper()
-	if x.cfg.isWanted(o) {
+	if o.isWanted(x.cfg) {
 		x.tellWanted(judged)
 		return
 	}
 	if judged.Result == search.Fatal {
 		x.showFailure(in, o, overview.Failed, "")
-		t.Error(escape.Text(o.fails[0].text))
+		t.Error(escape.Text(o.fails[0].Text))
 		return
 	}
 	isStorable := x.isStorable(in, o)
@@ -218,7 +218,7 @@ func (x *executor) Repaired(judged *search.Outcome, warnings []exits.Warning, ac
 func (x *executor) Explain(judged *search.Outcome) (headline, story, replay string) {
 	run := ranOf(judged)
 	if len(run.fails) > 0 {
-		headline, story, _ = strings.Cut(run.fails[0].text, "\n") // a test may fail with any message
+		headline, story, _ = strings.Cut(run.fails[0].Text, "\n") // a test may fail with any message
 	}
 	return headline, story, x.replayLine(run.in)
 }

@@ -7,10 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"trial/faults"
+	"trial/internal/phrase"
 	"trial/internal/service"
 	"trial/internal/xslices"
-	"trial/sim/cluster/plan"
 )
 
 // faultKind is what a pass tells of a fault.
@@ -28,27 +27,6 @@ const (
 	ofBrokers side = "brokers"
 	ofLoad    side = "workload"
 )
-
-func (c *Cluster) kindOf(f faults.Fault, nodes []string) faultKind {
-	k := faultKind{Of: ofClients, Action: string(f.Action)}
-	if f.Action == faults.Hold && f.Class == plan.HeartbeatClass {
-		k.Action += " " + f.Class
-	}
-	if len(nodes) == 0 {
-		k.Of = ofLoad
-	} else if slices.Contains(c.brokers, nodes[0]) {
-		k.Of = ofBrokers
-	}
-	var s service.Setting
-	if len(f.Left) == 0 && len(nodes) > 0 { // as from Cluster.Kill
-		f.Left = []faults.Target{{Node: nodes[0]}}
-	}
-	if k.Of == ofClients && f.Action != faults.Cut {
-		s.Machines = []string{f.Left[0].Node}
-	}
-	k.Family = s.FamilyOf(f)
-	return k
-}
 
 // tally has the faults that have occurred.
 type tally []faultKind
@@ -73,7 +51,7 @@ func (t tally) String() string {
 	if len(t) == 0 {
 		return "0 faults"
 	}
-	return fmt.Sprintf("%s (%s)", count(len(t), "fault"), strings.Join(sides, "; "))
+	return fmt.Sprintf("%s (%s)", phrase.Count(len(t), "fault"), strings.Join(sides, "; "))
 }
 
 func (t tally) families() []service.Family {

@@ -42,7 +42,8 @@ var errHalted = errors.New("a service has ended the run")
 
 func (c *Cluster) newThread(r *replica, host *scripted.Process) *thread {
 	t := &thread{c: c, replica: r, host: host, began: c.Now()}
-	c.threads, r.from, r.to = append(c.threads, t), 0, 0
+	c.threads = append(c.threads, t)
+	r.trail.restart()
 	t.start(func() {
 		err := r.service.main(&Process{t})
 		t.request = func() { t.exit(err) }
@@ -106,7 +107,7 @@ func (t *thread) Continue() {
 	c.clock.fireTimers()
 	if !t.giveTurn() {
 		f, _ := t.scope.Load().frozen()
-		f.at, c.halted = c.now(), true
+		f.At, c.halted = c.now(), true
 		c.failed(f)
 		c.stop()
 	}

@@ -18,16 +18,6 @@ import (
 	"trial/sim/cluster/run"
 )
 
-// artifacts are the files that a run writes, "" for none.
-type artifacts struct {
-	Trace  string
-	Story  bool   // the report of a failed run tells what led to it
-	Page   string // the timeline, if the run fails
-	Title  string // of the page
-	Replay string // the command that repeats the run, for the page
-	Crash  *note  // how the process of the run will end, which is known from the same run before
-}
-
 // recorder records a run for its timeline.
 type recorder struct {
 	artifacts
@@ -35,8 +25,8 @@ type recorder struct {
 	event func(at clock.Instant) // is called for every fact of the brokers, and for frames that the user's clients receive
 }
 
-// record makes a run fill a recording. It returns nil if neither a timeline nor a story is wanted.
-func (a artifacts) record(o *run.RunOptions) *recorder {
+// newRecorder makes a run fill a recording. It returns nil if neither a timeline nor a story is wanted.
+func newRecorder(a artifacts, o *run.RunOptions) *recorder {
 	if a.Page == "" && !a.Story {
 		return nil
 	}
@@ -94,7 +84,7 @@ func (r *recorder) beforeCrash(c *Cluster, p plan.Plan) {
 		written++
 		due = at.Add(max(r.Crash.At.Sub(at)/4, clock.Microsecond))
 		c.mu.Lock()
-		o := outcome{fails: []failure{{r.Crash.Key, r.Crash.At, r.Crash.Text}}, script: c.script}
+		o := outcome{journal: journal{fails: []failure{*r.Crash}, script: c.log.script}}
 		c.mu.Unlock()
 		o.result = run.Result{Verdict: run.Failed, Virtual: clock.Duration(max(at, r.Crash.At))}
 		r.write(c, p, &o)
@@ -110,10 +100,10 @@ var sourceLine = regexp.MustCompile(`^\S+\.go:\d+: `)
 // page collects what only the test knows.
 func (r *recorder) page(c *Cluster, o *outcome) *promise.Page {
 	f := o.fails[0]
-	first, _, _ := strings.Cut(f.text, "\n")
-	p := &promise.Page{Title: r.Title, Replay: r.Replay, Key: f.key, Sentence: f.String(), Headline: sourceLine.ReplaceAllString(first, ""),
-		At: f.at, Faults: o.struck(), Steps: o.script.steps, Sent: c.everySent(), Services: map[string]string{}}
-	if p.Story = o.leading; f.key == losslessKey {
+	first, _, _ := strings.Cut(f.Text, "\n")
+	p := &promise.Page{Title: r.Title, Replay: r.Replay, Key: f.Key, Sentence: f.String(), Headline: sourceLine.ReplaceAllString(first, ""),
+		At: f.At, Faults: o.struck(), Steps: o.script.steps, Sent: c.everySent(), Services: map[string]string{}}
+	if p.Story = o.leading; f.Key == losslessKey {
 		if !r.Story { // the text of Live has no events for a loss
 			loss, _ := c.lossToTell(r.rec, true)
 			p.Story = loss.Story

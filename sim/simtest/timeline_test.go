@@ -14,7 +14,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/internal/report/timeline"
-	"trial/sim/cluster/run"
 )
 
 // readPage returns the data of a timeline page.
@@ -65,17 +64,16 @@ func TestTheTimelineOfATestFollowsTheWrongRecord(t *testing.T) {
 		billing.AtLeastOnce(c.Acked("orders"))
 	}
 	r := newRunner(t.Name(), Config{Topics: []Topic{{Name: "orders"}}}, fn)
-	r.fn = func(c *Cluster) error { fn(&LiveCluster{c}); return nil }
 	p, err := r.cfg.plan(1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	files := artifacts{Page: filepath.Join(t.TempDir(), pageName), Title: "orders", Replay: "go test"}
-	r.inBubble(t, attempt{plan: p}, run.RunOptions{}, files, "", func(o outcome) {
+	r.fn.Play(t, r.test, attempt{plan: p, options: options{Files: files}}, hooks{Done: func(o outcome) {
 		if !strings.HasPrefix(o.key(), "AtLeastOnce") {
 			t.Errorf("%q, %v", o.key(), o.fails)
 		}
-	})
+	}})
 	d := readPage(t, files.Page)
 	s := d.Story
 	if s.Record < 0 || d.Values[d.Sends.Value[s.Record]] != "<b>a pear</b>" || d.Keys[d.Sends.Key[s.Record]] != "customer 1" || s.Partition < 0 || s.Offset != 1 {
@@ -123,20 +121,18 @@ func TestTheTimelineOfATestFollowsTheWrongRecord(t *testing.T) {
 }
 
 func TestTheTimelineOfASimulatedTest(t *testing.T) {
-	r := newRunner(t.Name(), Config{Topics: []Topic{{Name: "orders"}}}, func(*Cluster) {})
-	r.fn = func(c *Cluster) error {
+	r := newRunner(t.Name(), Config{Topics: []Topic{{Name: "orders"}}}, func(c *Cluster) {
 		shop, audit := c.Producer("shop"), c.Consumer("audit", "orders")
 		shop.Send("orders", "", "an apple")
 		c.Await(audit.HasAllOf(shop))
 		c.Check(false, "no pears")
-		return nil
-	}
+	})
 	p, err := r.cfg.plan(1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	files := artifacts{Page: filepath.Join(t.TempDir(), pageName)}
-	o := r.runWith(attempt{plan: p}, nil, files, "")
+	o := r.traced(t, attempt{plan: p}, files)
 	d := readPage(t, files.Page)
 	if d.Story.Headline != "no pears" || d.Story.Name == "" || d.Run.Verdict != "fail" || d.Run.Sentence != o.fails[0].String() {
 		t.Errorf("%+v, %q", d.Story, d.Run.Sentence)

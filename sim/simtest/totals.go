@@ -8,8 +8,10 @@ import (
 
 	"trial/internal/report"
 	"trial/internal/report/overview"
+	"trial/internal/service"
 	"trial/internal/service/baseline"
 	"trial/internal/service/coverage"
+	"trial/internal/service/exits"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 )
@@ -40,7 +42,6 @@ type totals struct {
 	calls      []*caseCall // of gen.Run
 	examined   []string    // the kinds of survivors, once for each examined run, and the subjects of their shortfalls
 	blamed     sync.Map    // see blameVariables
-	clockCalls sync.Map    // see findRealClock
 	references keptReferences
 	shown      overview.Evidence
 	repairs    repairTotals
@@ -120,4 +121,31 @@ func (r *runner) leaveOut(t testing.TB, subject, text string) {
 	r.facts.Shortfalls = xslices.AppendNew(r.facts.Shortfalls, s)
 	r.offer(baseline.OfShortfall(r.trialName(), s))
 	r.warnOfGap(t, s)
+}
+
+// repairTotals is that of all runs that have passed.
+type repairTotals struct {
+	exits   exits.Tally
+	told    exits.Told
+	overdue int
+	outputs []verdict.Note
+	longest service.LongestStandstill
+}
+
+func (x *repairTotals) add(run string, own repaired) {
+	x.exits.Add(run, own.Exits)
+	x.longest.Add(run, own.Standstill)
+	x.overdue += len(own.Overdue)
+	for _, n := range own.Notes {
+		x.outputs = xslices.AppendNew(x.outputs, n)
+	}
+}
+
+// notes returns the notes of a pass.
+func (x *repairTotals) notes() []verdict.Note {
+	list := append(x.exits.Notes(), x.outputs...)
+	if x.overdue > 0 {
+		list = append(list, verdict.Notef("overdue-shutdowns", "%s exceeded the grace period and ended in a kill", count(x.overdue, "graceful shutdown")))
+	}
+	return append(list, verdict.Detailf("longest-stall", "").Each(x.longest.String())...)
 }

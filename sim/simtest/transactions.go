@@ -102,7 +102,7 @@ func (x *transaction) state() *wiretap.Txn {
 // change its configuration, as for [Cluster.Producer].
 func (c *Cluster) TransactionalProducer(name, transactionalID string, change ...func(*client.ProducerConfig)) *TransactionalProducer {
 	defer c.own()()
-	c.script.call(c, "TransactionalProducer %s with transactional.id %s", name, transactionalID)
+	c.call("TransactionalProducer %s with transactional.id %s", name, transactionalID)
 	c.newClient(name)
 	t, err := c.stage.TransactionalProducer(name, transactionalID, watchDurations(c, change)...)
 	c.must(err)
@@ -116,7 +116,7 @@ func (c *Cluster) TransactionalProducer(name, transactionalID string, change ...
 // by the operations that follow.
 func (t *TransactionalProducer) Begin() {
 	defer t.p.c.own()()
-	t.p.c.script.call(t.p.c, "%s begins a transaction", t.name())
+	t.p.c.call("%s begins a transaction", t.name())
 	t.use("Begin", t.t.Begin())
 	t.latest = &transaction{}
 }
@@ -143,7 +143,7 @@ func (t *TransactionalProducer) SendTo(topic string, partition int, key, value s
 // returned. If the consumer has since been killed or lost its partitions, the commit fails.
 func (t *TransactionalProducer) SendOffsets(of *GroupConsumer) *Operation {
 	defer t.p.c.own()()
-	t.p.c.script.call(t.p.c, "%s sends the offsets of %s", t.name(), of.g.Name())
+	t.p.c.call("%s sends the offsets of %s", t.name(), of.g.Name())
 	t.p.c.noteStep()
 	t.p.c.noteCommit()
 	a, err := t.t.SendOffsets(of.g)
@@ -156,7 +156,7 @@ func (t *TransactionalProducer) SendOffsets(of *GroupConsumer) *Operation {
 // accepts the offsets of a consumer that has lost its partitions, and records can be processed twice.
 func (t *TransactionalProducer) SendOffsetsUnfenced(of *GroupConsumer) *Operation {
 	defer t.p.c.own()()
-	t.p.c.script.call(t.p.c, "%s sends the offsets of %s without its generation", t.name(), of.g.Name())
+	t.p.c.call("%s sends the offsets of %s without its generation", t.name(), of.g.Name())
 	t.p.c.noteStep()
 	t.p.c.noteCommit()
 	a, err := scripted.SendOffsetsUnfenced(t.t, of.g)
@@ -175,7 +175,7 @@ func (t *TransactionalProducer) Abort() *Operation { return t.end("Abort", false
 
 func (t *TransactionalProducer) end(call string, commit bool) *Operation {
 	defer t.p.c.own()()
-	t.p.c.script.call(t.p.c, "%s: %s", t.name(), call)
+	t.p.c.call("%s: %s", t.name(), call)
 	t.p.c.noteStep()
 	a, err := t.t.End(commit)
 	if errors.Is(err, client.ErrNoTransaction) && t.latest.broken() != nil {
@@ -198,7 +198,7 @@ func (t *TransactionalProducer) end(call string, commit bool) *Operation {
 // The new producer ends the open transaction.
 func (t *TransactionalProducer) Restart() {
 	defer t.p.c.own()()
-	t.p.c.script.call(t.p.c, "%s creates a new producer", t.name())
+	t.p.c.call("%s creates a new producer", t.name())
 	t.t.Restart()
 }
 

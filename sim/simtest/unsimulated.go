@@ -7,26 +7,20 @@ import (
 	"testing"
 )
 
-// unsimulated is the key of a run that has failed because of something that a test cannot simulate. It says nothing about the service.
-const unsimulated = "not simulated"
-
 const (
-	realServerText = "A real database or another real server is not simulated: all runs share its data, and virtual time stops until it responds. " +
-		"Use Cluster.Transaction or a fake in its place, or run the whole program beside its database with try.Test"
 	realProcessText = "Code with such state needs real processes: use try.Test, or c.Program in place of c.Service"
 	limitPanicText  = "a limit of Live caused this panic: its sockets don't have the types of package net, and goroutines from before the run " +
 		"can't use the run's channels or timers. Run the program with simrun try or try.Test instead"
-	outerGroupText = "a sync.WaitGroup that is a package variable, or is used outside the run"
-	noDiallerText  = "no service reached a broker. Without the deterministic runtime, clients must connect with m.DialContext (docs/reference/go.md)"
+	noDiallerText = "no service reached a broker. Without the deterministic runtime, clients must connect with m.DialContext (docs/reference/go.md)"
 )
 
 // nameUnsimulated replaces a failure by its cause, if that is outside the simulation. t may be nil if the runs are processes.
 func (r *runner) nameUnsimulated(t testing.TB, a attempt, o *outcome) {
 	switch {
-	case !r.live || o.key() == unsimulated || r.cfg.isWanted(o):
+	case !r.cfg.live || o.key() == unsimulated || o.isWanted(r.cfg):
 	case o.key() == clientLock || o.key() == "":
-	case strings.HasPrefix(o.key(), "panic ") && limitPanic.MatchString(o.fails[0].text):
-		o.fails = noVerdict(limitPanicText + "\n  " + o.fails[0].text)
+	case strings.HasPrefix(o.key(), "panic ") && limitPanic.MatchString(o.fails[0].Text):
+		o.fails = noVerdict(limitPanicText + "\n  " + o.fails[0].Text)
 	case o.blocked.State != "":
 		r.blameObstacle(o)
 	case o.Broken == "":
@@ -37,9 +31,9 @@ func (r *runner) nameUnsimulated(t testing.TB, a attempt, o *outcome) {
 		a.plan.Faults, a.round = nil, nil
 		calm := r.once(t, a)
 		if calm.key() != "" { // otherwise the data of other runs does no harm
-			o.fails = o.blameRealServers()
+			o.fails = noVerdict(o.realServers())
 		}
-	case o.Silent && !r.deterministic():
+	case o.Silent && !r.procs.deterministic():
 		o.fails = []failure{{unsimulated, unknown, o.Broken + " was not checked: " + noDiallerText}}
 	default:
 		r.blameVariables(a, o)
@@ -61,8 +55,8 @@ var limitPanic = regexp.MustCompile(strings.Join([]string{
 func (r *runner) blameObstacle(o *outcome) {
 	at, _ := r.shorten(o.blocked.frames)
 	switch {
-	case r.unbuilt != nil:
-		o.fails = noVerdict(fmt.Sprintf("virtual time has stopped at %s with the standard Go runtime, and the deterministic one cannot be built: %v", at, r.unbuilt))
+	case r.procs.unbuilt != nil:
+		o.fails = noVerdict(fmt.Sprintf("virtual time has stopped at %s with the standard Go runtime, and the deterministic one cannot be built: %v", at, r.procs.unbuilt))
 	case o.blocked.waitsForGroup() && o.starts > 0:
 		o.fails = noVerdict("it waits for " + outerGroupText + " (" + at + "). Virtual time stops then. " + realProcessText)
 	case o.blocked.waitsForChannel() && o.starts > 0:
@@ -72,12 +66,4 @@ func (r *runner) blameObstacle(o *outcome) {
 
 func noVerdict(why string) []failure {
 	return []failure{{unsimulated, unknown, "NO VERDICT about the service, because " + why}}
-}
-
-func (o *outcome) realServers() string {
-	return "the run uses " + strings.Join(o.outside[:min(len(o.outside), 3)], ", ") + ", outside the simulation. " + realServerText
-}
-
-func (o *outcome) blameRealServers() []failure {
-	return noVerdict(o.realServers())
 }

@@ -12,7 +12,7 @@ import (
 func expectations(t *testing.T, o *outcome, wanted, others []Config) {
 	t.Helper()
 	for i, cfg := range append(wanted, others...) {
-		if want := i < len(wanted); cfg.isWanted(o) != want {
+		if want := i < len(wanted); o.isWanted(cfg.internal()) != want {
 			t.Errorf("code %q, text %q: want %t for %v", cfg.WantCode, cfg.WantFailure, want, o.fails)
 		}
 	}
@@ -68,11 +68,11 @@ func TestWantFailureMatchesOnlyWhatTheReportPrints(t *testing.T) {
 
 	// The HTML report has more lines than go test prints.
 	const hidden = "an event that only the HTML report has"
-	whole := o.fails[0].text + "\n  " + hidden
-	o.Briefs[whole], o.fails[0].text = o.Briefs[o.fails[0].text], whole
+	whole := o.fails[0].Text + "\n  " + hidden
+	o.Briefs[whole], o.fails[0].Text = o.Briefs[o.fails[0].Text], whole
 	report := r.describe(a, &o, &o, shrinking{})
 	for line := range strings.SplitSeq(whole, "\n") {
-		if line = strings.TrimSpace(line); (Config{WantFailure: line}).isWanted(&o) && !strings.Contains(report, line) {
+		if line = strings.TrimSpace(line); o.isWanted(Config{WantFailure: line}.internal()) && !strings.Contains(report, line) {
 			t.Errorf("%q matches, but the report is:\n%s", line, report)
 		}
 	}

@@ -37,7 +37,7 @@ func (x *executor) warningOfFailure(judged *search.Outcome) report.Warning {
 // warningOf returns the first failure of a run as a warning.
 func (r *runner) warningOf(in input, o *outcome, cause report.Cause, harm promise.Harm) report.Warning {
 	w := report.Warning{Cause: cause, Harm: int(harm), Scenario: in.name, Replay: r.replayLine(in)}
-	w.Headline, w.Details = promise.Lines(strings.TrimPrefix(service.Title(in.name)+": "+o.printed(0).text, ": "))
+	w.Headline, w.Details = promise.Lines(strings.TrimPrefix(service.Title(in.name)+": "+o.printed(0).Text, ": "))
 	if isAboutKafka(w) {
 		w.Headline = "a finding about Kafka, not about your service: " + w.Headline
 	} else if w.Known != "" {

@@ -15,7 +15,7 @@ import (
 )
 
 func TestWarningsWithOneCauseShareALine(t *testing.T) {
-	r := &runner{totals: &totals{}}
+	r := &runner{test: &test{}, totals: &totals{}}
 	for i, repair := range []exits.Warning{
 		{Kind: exits.NeedlessExit, Service: "app", Subject: "timeout"},
 		{Kind: exits.NeedlessExit, Service: "mailer", Subject: "timeout"},

@@ -218,7 +218,7 @@ func TestOnlyFailuresInsideTheRangeOfAWeaknessNameIt(t *testing.T) {
 				return nil
 			})
 			got := xslices.Map(o.fails, func(f failure) string {
-				b := o.Briefs[f.text]
+				b := o.Briefs[f.Text]
 				symptom := ""
 				if b.Told != nil {
 					symptom = b.Told.Kind
@@ -253,7 +253,7 @@ func TestLosslessFailsIfACommittedTransactionIsWithheld(t *testing.T) {
 			l.end(l.out.Commit, "bills")
 			return nil
 		})
-		if o.key() != losslessKey || o.result.Lost != 1 || strings.Contains(o.fails[0].text, permittedLoss) {
+		if o.key() != losslessKey || o.result.Lost != 1 || strings.Contains(o.fails[0].Text, permittedLoss) {
 			t.Errorf("faults %v: %d lost, %v", faults, o.result.Lost, o.fails)
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"trial/clock"
 	"trial/internal/service"
 	"trial/internal/service/promise"
-	"trial/internal/service/search"
 	"trial/internal/service/sequence"
 	"trial/internal/xslices"
 )
@@ -18,7 +17,7 @@ func (c *Cluster) beginRound(a attempt) {
 	if round := a.round.Announced(); len(round) > 0 {
 		c.beginSituation(round)
 	}
-	c.sudden.c, c.sudden.Stage, c.sudden.Host, c.saw.Aim = c, c.stage, &c.sudden, a.window
+	c.sudden.c, c.sudden.Stage, c.sudden.Host, c.saw.Aim = c, c.stage, &c.sudden, a.Window
 	if kills := xslices.Filter(a.round, service.IsSudden); len(kills) > 0 {
 		c.sudden.replicas.Tap = c.saw.Tap
 		c.stage.OnFault(c.sudden.StruckSuddenly)
@@ -73,27 +72,4 @@ func (c *Cluster) noteWindows(b sequence.Comparison) {
 	c.seen.Windows.Join(found)
 	at, _ := c.sudden.Sudden()
 	c.seen.Windows.KilledAt = clock.Duration(at)
-}
-
-// windowsOf returns the windows of a run, with kills whose times count as those of its attempt do; see inputFor.
-func (x *executor) windowsOf(a search.Attempt, run *ran) service.Windows {
-	all := run.Windows
-	if a.Own == nil {
-		all.Longest = xslices.Map(all.Longest, func(w service.Window) service.Window { return w.Since(x.start) })
-	}
-	return all
-}
-
-// withWindow gives a replay the window of its sudden kill. Only the run without that kill shows that the work went on after the
-// commit. The search does not get the window, because an accepted mistake would then cover more than its listed situations.
-func (x *executor) withWindow(in input) input {
-	kill := service.Schedule{in.round}.Sudden()
-	if kill == nil || x.procs == nil || !x.repeats() { // a debugger must see only the run that fails
-		return in
-	}
-	plain := in
-	plain.round = in.round.Announced()
-	windows := x.Run(x.ctx, plain.planned()).Windows.Longest
-	in.window = xslices.Find(windows, func(w *service.Window) bool { return service.WithTime(w.Kill) == service.WithTime(*kill) })
-	return in
 }

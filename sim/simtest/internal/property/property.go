@@ -40,6 +40,7 @@ type Case struct {
 	// Begin precedes each run in this process, and end gets the panic of its function, or nil. If Begin is nil, the function draws
 	// from rapid itself, and can run only once.
 	Begin func() (end func(panicked any) Ending)
+	Runs  int // its calls so far
 }
 
 // Exact selects a run as SIM_SEED and SIM_SHRUNK do.

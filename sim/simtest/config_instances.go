@@ -7,13 +7,10 @@ import (
 	"strconv"
 
 	"trial/faults"
+	"trial/internal/service"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/run"
 )
-
-// Random faults are drawn before the test has started its services, so they target "service K", the K-th instance in name order.
-// Another service shifts those numbers. Regression cases therefore name the instances, and SIM_SHRUNK and SIM_PLAN may, too.
 
 // retarget returns a schedule with other targets.
 func retarget(s faults.Schedule, change func(faults.Target) faults.Target) faults.Schedule {
@@ -43,33 +40,6 @@ func numberOf(t faults.Target) (k int, ok bool) {
 	return k, t.Node == faults.Service && err == nil
 }
 
-// noteInstances records which instances the numbers in a fault have meant.
-func (c *Cluster) noteInstances(f run.Struck) {
-	for i, t := range targetsOf(f.Fault) {
-		if _, ok := numberOf(t); !ok || f.Ended {
-			continue
-		}
-		nodes := f.Nodes // a service may have started while the fault waited for its injection point
-		if i > 0 || len(f.Fault.Left) > 1 {
-			nodes, _ = c.stage.Resolve(faults.Target{Node: t.Node, Of: t.Of}.String())
-		}
-		if len(nodes) > 0 {
-			c.note(note{Kind: noteInstance, Text: t.Of, Nodes: nodes[:1]})
-		}
-	}
-}
-
-// byName returns the faults of a run with names for their numbers. A number that has meant several instances stays, so the run
-// remains the same.
-func (s *script) byName(list faults.Schedule) faults.Schedule {
-	return retarget(list, func(t faults.Target) faults.Target {
-		if names := s.instances[t.Of]; t.Node == faults.Service && len(names) == 1 && mayBeInstance(names[0]) {
-			t.Of = names[0]
-		}
-		return t
-	})
-}
-
 var plainName, brokerName = regexp.MustCompile(`^[\d_]*[a-zA-Z][\w.-]*$`), regexp.MustCompile(`^n\d+$`)
 
 // mayBeInstance reports whether validate takes a word in a fault for an instance, and not for a broker or a role.
@@ -96,12 +66,10 @@ func validate(p *plan.Plan) error {
 	}
 }
 
-// absentInstance returns an instance that the faults of a complete run name, but the test hasn't started, or "".
-func (run *ran) absentInstance() string {
-	for _, t := range targetsOf(run.in.plan.Faults...) {
-		if name, ok := t.InstanceName(); ok && !slices.Contains(run.Instances, name) && !slices.Contains(run.Clients, name) {
-			return name
-		}
-	}
-	return ""
+// splitFaults returns the plan for the simulation of Run, and the faults that wait for the first service.
+func splitFaults(p plan.Plan) (plan.Plan, faults.Schedule) {
+	ofClient := func(f faults.Fault) bool { return service.HitsService(f) && !f.Anchored() }
+	list := xslices.Filter(p.Faults, ofClient)
+	p.Faults = slices.DeleteFunc(slices.Clone(p.Faults), ofClient)
+	return p, list
 }

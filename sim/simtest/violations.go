@@ -2,32 +2,23 @@ package simtest
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"trial/internal/report/overview"
+	"trial/internal/service/baseline"
 	"trial/internal/service/causes"
 	"trial/internal/service/promise"
+	"trial/internal/service/search"
 	"trial/internal/xslices"
+	"trial/sim/internal/gotest"
 )
-
-// brief is a violated guarantee as go test prints it. The HTML report uses the whole text of the failure.
-type brief struct {
-	Text   string
-	Faults promise.Faults // that its events show
-	// TellsLoss is set if its cause and events already show how the brokers lost a record.
-	TellsLoss bool
-	Told      *overview.Story   // for the HTML report
-	Codes     []string          // for Config.WantCode
-	Weakness  *promise.Weakness // nil unless Kafka is to blame
-}
 
 // violate fails the run with a violated guarantee. place precedes the headline, and code has the lines that explain the program's part.
 func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
 	c.mu.Lock()
-	planned := c.script.story.Planned()
+	planned := c.log.script.story.Planned()
 	c.mu.Unlock()
 	if len(planned) <= promise.MostNeeded { // the report lists more of them below the timeline
 		f.TellNeeded(planned)
@@ -39,7 +30,7 @@ func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
 	c.mu.Lock()
 	key = keyWith(f.Weakness, key)
 	c.noteBrief(text, brief{strings.Join(lines, "\n  "), f.Faults(), f.Code == causes.Acks1, told, f.Codes(), f.Weakness})
-	if c.placeOf(key) == 0 {
+	if c.log.placeOf(key) == 0 {
 		c.seen.Told, c.seen.FirstLoss = told, f.FirstLoss()
 	}
 	c.mu.Unlock()
@@ -61,45 +52,54 @@ func (c *Cluster) stalledGoroutines(f *promise.Failure) []string {
 		return nil
 	}
 	machine := cmp.Or(why.Owes, f.Replica)
-	stacks := c.live.stacksBelow(c.mainGoroutine(machine))
+	stacks := c.test.stacksBelow(c.mainGoroutine(machine))
 	if len(stacks) == 0 || !c.stage.Up(machine) {
 		return nil
 	}
 	return append([]string{"the goroutines of " + machine + ":"}, xslices.Map(stacks, func(line string) string { return "  " + line })...)
 }
 
-// printed returns the failure with an index as go test prints it. Config.WantFailure matches this text.
-func (o *outcome) printed(i int) failure {
-	f := o.fails[i]
-	switch {
-	case o.followsLoss(i):
-		f.text = o.BrokenClaim + " fails on the lost records"
-	case i == 1 && o.repeatsLoss(): // keep only its count and its unsafe settings
-		f.text = afterLossCount.ReplaceAllString(f.text, "$1")
-	default:
-		f.text = cmp.Or(o.Briefs[f.text].Text, f.text)
+// tolerates reports whether the run goes on after a wrong record.
+func (c *Cluster) tolerates(f *promise.Failure) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	needs := c.log.script.tally.families()
+	return len(needs) > 0 && !search.EndsRun(f) &&
+		c.seen.Met.Tolerates(c.attempt.Tolerance.Mistakes, f, c.attempt.Tolerance.entry(search.MistakeOf(f, needs, nil)), 1, c.attempt.Tolerance.Surveys)
+}
+
+// noteMistake adds the mistake of a failure with a key. The caller holds c.mu.
+func (c *Cluster) noteMistake(key string, e baseline.Entry) {
+	if c.seen.Mistakes == nil {
+		c.seen.Mistakes = map[string][]baseline.Entry{}
 	}
-	return f
+	list := c.seen.Mistakes[key]
+	xslices.FindOrAdd(&list, e, func(old *baseline.Entry) bool { return old.ID() == e.ID() }).Join(e)
+	c.seen.Mistakes[key] = list
 }
 
-// repeatsLoss reports whether the second failure is a loss of records that the first one already explains.
-func (o *outcome) repeatsLoss() bool {
-	return len(o.fails) == 2 && o.fails[1].key == losslessKey && o.Briefs[o.fails[0].text].TellsLoss
+// noteAssertion adds the mistake of a failed check. Its place has all callers in the test, because checks may share a helper.
+func (c *Cluster) noteAssertion(key string) {
+	places := xslices.Union([]string{key}, xslices.Map(xslices.Filter(callers(), c.test.isInTest), frame.at))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.noteMistake(key, ownMistake(strings.Join(places, ", called from "), c.log.script.tally))
 }
 
-var afterLossCount = regexp.MustCompile(`^(.*? lost(?:` + permittedLoss + `)?)[.:].*`)
-
-// showsEvent reports whether a report has an event with the time and the text of a log line. Events pad their times with zeros.
-func showsEvent(report, line string) bool {
-	when, text, _ := strings.Cut(line, "  ")
-	at, err := time.ParseDuration(when)
-	return err == nil && strings.Contains(report, " "+promise.When(at)+"  "+text+"\n")
-}
-
-// faultsInEvents returns the faults that the report need not list, because its events show them.
-func (o *outcome) faultsInEvents() promise.Faults {
-	if o.faultsInStory != nil {
-		return o.faultsInStory
+// measureStandstill notes how long the records of a promise have stood still under faults. The process of a live run does not know
+// whether go test keeps artifacts.
+func (c *Cluster) measureStandstill(b *promise.Check) {
+	if c.live == nil && !gotest.KeepsArtifacts() {
+		return
 	}
-	return o.Briefs[o.fails[0].text].Faults
+	c.mu.Lock()
+	struck := c.log.script.story
+	c.mu.Unlock()
+	if len(struck) == 0 {
+		return
+	}
+	stood := c.saw.LongestStandstill(time.Duration(struck[0].At), b.Records, b.Effects)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.seen.Stood = max(c.seen.Stood, stood)
 }

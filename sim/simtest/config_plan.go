@@ -1,0 +1,137 @@
+package simtest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"trial/internal/service"
+	"trial/internal/service/rounds"
+	"trial/internal/xslices"
+	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+)
+
+// plan generates the plan of a seed.
+func (c config) plan(seed uint64) (cluster.Plan, error) {
+	if c.scenarios != nil {
+		return c.generate(seed)
+	}
+	return c.planWith(seed, c.drawServiceFaults)
+}
+
+func (c config) drawServiceFaults(p *cluster.Plan) {
+	switch {
+	case !c.live: // they come last, so that SIM_SHRUNK can count the others as it does in a test without services
+		p.Faults = append(p.Faults, c.choices(p).Draw()...)
+	case c.Faults.sparesBrokers():
+		service.DrawInto(p, c.Faults.kind())
+	}
+}
+
+// planWith generates the cluster of a seed with the faults of its scenario, which setFaults completes or replaces.
+func (c config) planWith(seed uint64, setFaults func(*cluster.Plan)) (cluster.Plan, error) {
+	p, _, err := c.build(seed, setFaults)
+	return p, err
+}
+
+func (c config) build(seed uint64, setFaults func(*cluster.Plan)) (cluster.Plan, rounds.Differences, error) {
+	e, err := c.engine()
+	err = cmp.Or(c.check(), err)
+	if err != nil {
+		return cluster.Plan{}, nil, err
+	}
+	brokers := c.cluster()
+	if c.realBrokers() {
+		brokers.Engine = e // for fewer faults
+	}
+	brokers.Complete = func(p *cluster.Plan) error {
+		p.ServeShareGroups()
+		p.Users, p.ACLs, p.Quotas = slices.Clone(c.Users), slices.Clone(c.ACLs), slices.Clone(c.Quotas)
+		for _, g := range c.Groups {
+			p.AllowDeadLetters(g.Set[plan.DeadLetterTopic])
+		}
+		p.Inspect = e == nil
+		c.removeSurprises(p, e)
+		setFaults(p)
+		c.fit(p, e)
+		c.setRacks(p)
+		if c.Plan != nil {
+			c.Plan(p)
+		}
+		for _, g := range c.Groups {
+			if err := p.CheckGroupConfigs(settings(g.Set)); err != nil {
+				return fmt.Errorf("group %s: %w", g.Name, err)
+			}
+		}
+		if err := p.Validate(); err != nil {
+			return err
+		}
+		return p.CheckWorkload()
+	}
+	return brokers.Build(seed)
+}
+
+func (c config) cluster() rounds.Cluster {
+	x := rounds.Cluster{Random: c.hasRandomConfigs(), Defaults: map[string]string{}}
+	x.Options = cluster.Options{
+		Brokers: int32(c.Brokers), For: c.faultPhase(), Mutant: c.Mutant, Set: settings(c.Set),
+		Services: c.live && c.Faults.kind() == service.AllFaults,
+		Topics:   xslices.Map(c.Topics, c.topic),
+	}
+	if c.Faults == noFaults || c.Faults.sparesBrokers() {
+		x.Scenario = "calm"
+	} else if c.Faults == unbounded {
+		x.Mode = cluster.Unbounded
+	} else if c.Lossless {
+		x.Mode = cluster.Lossless
+	}
+	if c.hitsSimulatedClients() && !c.RandomConfigs {
+		x.Defaults["metadata.max.idle.interval.ms"] = "0" // no client sees these records, and most of such a run is a wait for a session
+	}
+	if !x.Random && !c.live {
+		x.Defaults["log.initial.task.delay.ms"] = "30000" // Kafka's default, which Trial's brokers shorten unless it is set
+	}
+	return x
+}
+
+// setRacks gives the brokers of a plan the racks of the config, in place of those that the seed has chosen.
+func (c config) setRacks(p *plan.Plan) {
+	if len(c.Racks) == 0 {
+		return
+	}
+	var nodes []plan.Node
+	for i := range p.Brokers {
+		n := p.Node(i + 1)
+		n.Rack, n.Zone = c.Racks[int(i)%len(c.Racks)], ""
+		nodes = append(nodes, n)
+	}
+	p.Nodes = nodes
+}
+
+// keepsDrawnFaults reports whether Config.Plan has left the faults of a plan as they were.
+func (c config) keepsDrawnFaults(p plan.Plan) bool {
+	if c.Plan == nil {
+		return true
+	}
+	c.Plan = nil
+	drawn, _ := c.plan(p.Seed) // it has its faults even if only Config.Plan makes it valid
+	return drawn.Faults.String() == p.Faults.String()
+}
+
+// setsTCPTimeout reports whether Config.Plan has changed the timeout of the seed.
+func (c config) setsTCPTimeout(p plan.Plan) bool {
+	if c.Plan == nil {
+		return false
+	}
+	c.Plan = nil
+	drawn, _ := c.plan(p.Seed) // it has its timing profile even if only Config.Plan makes it valid
+	return drawn.Net.TCPTimeout != p.Net.TCPTimeout
+}
+
+// differences returns the settings of a plan that differ from Kafka's defaults, except for those that each run of the test has.
+func (c config) differences(p *plan.Plan) rounds.Differences {
+	usual := plan.Plan{Brokers: int32(c.Brokers), Settings: settings(c.cluster().Usual())}
+	usual.ServeShareGroups()
+	return slices.DeleteFunc(rounds.DifferencesOf(p), func(d rounds.Difference) bool { return d.Topic == "" && d.Value == usual.Setting(d.Key) })
+}

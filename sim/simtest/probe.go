@@ -1,0 +1,214 @@
+package simtest
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+	"unsafe"
+
+	"trial/internal/service/promise"
+	"trial/internal/xslices"
+	"trial/sim/simtest/internal/memory"
+)
+
+// probeOrder makes a run examine the memory that its processes share. Such a run only explains another one.
+type probeOrder struct {
+	Survivors []survivor      // whose holders are wanted
+	Fresh     []memory.Origin // each process begins with the first content of these package variables
+	Apart     time.Duration   // the least time between the starts of two processes
+	AtReturn  bool            // Fresh also applies when the function of a service returns, and clean stops begin one after the other
+	Reset     *reset          // nil unless the end of a process resets the variables
+	Erasure   *erasure        // nil unless the Survivors are erased
+}
+
+// probe is the state of such a run. It is nil in other runs, which its methods for the events of a run accept.
+type probe struct {
+	probeOrder
+	heap      *memory.Heap
+	first     *memory.Snapshot
+	mains     []unsafe.Pointer // the closures of the services
+	nextStart time.Duration
+	nextStop  time.Duration
+	mu        sync.Mutex // for survivor.Reached
+}
+
+func newProbe(r userCode, o *probeOrder) *probe {
+	if o == nil {
+		return nil
+	}
+	return &probe{probeOrder: *o, heap: memory.New(r.originOf)}
+}
+
+// stopInTurn returns a context that ends after ctx, when the previous stop has had its time.
+func (p *probe) stopInTurn(ctx context.Context, now func() time.Duration) context.Context {
+	later, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
+	go func() {
+		<-ctx.Done()
+		awaitTurn(&p.nextStop, now(), stopsApart)
+		cancel(context.Cause(ctx))
+	}()
+	return later
+}
+
+// awaitTurn sleeps until next, and moves that on for the following caller.
+func awaitTurn(next *time.Duration, now, apart time.Duration) {
+	turn := max(now, *next)
+	*next = turn + apart
+	time.Sleep(turn - now)
+}
+
+// atStart returns the variables that it has restored.
+func (p *probe) atStart(now func() time.Duration) []string {
+	if p == nil {
+		return nil
+	}
+	awaitTurn(&p.nextStart, now(), p.Apart)
+	switch {
+	case p.first == nil && (p.Erasure != nil || p.Reset != nil):
+		p.first = p.heap.Snapshot([]memory.Origin{memory.Own})
+	case p.first == nil:
+		p.first = p.heap.Snapshot(p.Fresh)
+	case len(p.Fresh) > 0:
+		return p.first.Restore()
+	}
+	return nil
+}
+
+func (p *probe) atEnd(end promise.ProcessEnd) {
+	if p == nil {
+		return
+	}
+	if p.Erasure != nil {
+		if end == p.Survivors[0].ProcessEnd {
+			p.erase()
+		}
+		return
+	}
+	var found [][]memory.Holder
+	var hasFakes bool
+	for i := range p.Survivors {
+		if s := &p.Survivors[i]; s.ProcessEnd == end {
+			if found == nil {
+				found, hasFakes = p.holders()
+			}
+			s.AtKill, s.HasFakes = found[i], hasFakes
+		}
+	}
+}
+
+func (p *probe) atEffect(x promise.Effect) {
+	if p == nil || p.Erasure != nil || x.Machine == "" {
+		return
+	}
+	for i := range p.Survivors {
+		if s := &p.Survivors[i]; s.ID == x.ID && s.Done == x.At && slices.ContainsFunc(s.AtKill, func(h memory.Holder) bool { return h.OfTest && !h.Fake }) {
+			found, _ := p.holders()
+			s.Taken = !slices.ContainsFunc(found[i], func(h memory.Holder) bool { return h.OfTest })
+		}
+	}
+}
+
+func (p *probe) holders() ([][]memory.Holder, bool) {
+	return p.heap.Holders(p.mains, xslices.Map(p.Survivors, func(s survivor) func(string) bool { return s.isIn }))
+}
+
+// startsApart lets a process register its names before the variables are restored for the next one.
+const startsApart = 3 * time.Second
+
+// stopsApart lets a process return before the next one begins its stop.
+const stopsApart = 3 * time.Second
+
+// reset is the order for such a run.
+type reset struct {
+	Only   string   // the one variable to reset, or "" for all
+	OfTest []string // see testVariables
+}
+
+// erasure is the order for such a run. Its survivors are those of one process.
+type erasure struct {
+	Holders []memory.Holder
+	Restore restoring
+}
+
+// restoring says which package variables also get their first content back. That can break the replicas that go on.
+type restoring int
+
+const (
+	noVariables restoring = iota
+	theirVariables
+	ownVariables
+)
+
+// erase obeys the erasure, in the process of the control run.
+func (p *probe) erase() {
+	e := p.Erasure
+	p.heap.Erase(p.mains, e.Holders, p.blot)
+	p.first.RestoreSome(func(variable string, ofLibrary bool) bool {
+		isTheirs := slices.ContainsFunc(e.Holders, func(h memory.Holder) bool { return h.Variable == variable })
+		return !ofLibrary && (e.Restore == ownVariables || e.Restore == theirVariables && isTheirs)
+	})
+	found, _ := p.holders()
+	for i := range p.Survivors {
+		p.Survivors[i].Left = found[i]
+	}
+}
+
+// blot overwrites the survivors in a text. It keeps what surrounds an id, so that the service can still parse the text.
+func (p *probe) blot(text string) string {
+	for _, s := range p.Survivors {
+		if !s.isIn(text) {
+			continue
+		}
+		part := s.ID
+		if !strings.Contains(text, part) {
+			part = text
+		}
+		text = strings.ReplaceAll(text, part, strings.Repeat("_", len(part)))
+	}
+	return text
+}
+
+// reach marks the survivors of an erasure that have the id of an effect.
+func (p *probe) reach(effects, id string) {
+	if p == nil || p.Erasure == nil {
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for i, s := range p.Survivors {
+		p.Survivors[i].Reached = s.Reached || s.Effects == effects && s.ID == id
+	}
+}
+
+// resetVariables obeys a reset, and returns the variables that had changed. What a variable of the test holds in a library may be a server.
+func (p *probe) resetVariables() []string {
+	if p == nil || p.Reset == nil || p.first == nil {
+		return nil
+	}
+	return p.first.RestoreSome(func(variable string, ofLibrary bool) bool {
+		return (p.Reset.Only == "" || variable == p.Reset.Only) && !(ofLibrary && isDeclared(variable, p.Reset.OfTest))
+	})
+}
+
+// watch adds the closure of a service, whose memory outlives its processes.
+func (p *probe) watch(main unsafe.Pointer) {
+	if p != nil {
+		p.mains = append(p.mains, main)
+	}
+}
+
+// atReturn restores the variables after the function of a service, and returns those that had changed.
+func (p *probe) atReturn() []string { return p.first.Restore() }
+
+// atLast completes the survivors after the checks of the test, and returns them.
+func (p *probe) atLast() []survivor {
+	if len(p.Survivors) > 0 {
+		found, _ := p.holders()
+		for i := range p.Survivors {
+			p.Survivors[i].AtLast = found[i]
+		}
+	}
+	return p.Survivors
+}

@@ -1,0 +1,75 @@
+package simtest
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"trial/sim/simtest/internal/property"
+)
+
+func init() {
+	property.Run = func(c property.Case) (property.Outcome, error) {
+		c.Test.Helper()
+		return runCase(testOfCase(&c))
+	}
+	property.Wanted = wantedCase
+}
+
+func testOfCase(c *property.Case) *test {
+	x := newTest(c.Test.Name(), c.Config.(Config).guided(), c.Function)
+	x.drawn = c
+	return x
+}
+
+// beginCase precedes a run in this process. Its result takes over what the function has told rapid.
+func (c *Cluster) beginCase() (end func()) {
+	r := c.test
+	if r.drawn == nil || r.drawn.Begin == nil {
+		return func() {}
+	}
+	r.drawn.Runs++
+	ending := r.drawn.Begin()
+	return func() {
+		e := ending(c.exit.panicked)
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if e.Skipped || e.Failure != "" { // rapid ends a function with a panic
+			c.log.fails = slices.DeleteFunc(c.log.fails, func(f failure) bool { return f.Key == panicKey+c.exit.at })
+		}
+		if c.exit.panicked = nil; e.Failure != "" {
+			c.log.fails = append(c.log.fails, failure{"rapid " + c.exit.at, c.now(), strings.TrimSpace(e.Failure)})
+		}
+		c.seen.Draws, c.seen.Words, c.seen.DrawLog, c.seen.Discarded = e.Draws, e.Words, e.Output, e.Skipped && len(c.log.fails) == 0
+		c.exit.skipped = c.exit.skipped || c.seen.Discarded
+	}
+}
+
+// withCleanups is the function of Run, followed by the cleanups that it gives to rapid. They may check that run.
+func (fn steppedFunction) withCleanups(c *Cluster) error {
+	if r := c.test; r.drawn != nil {
+		take := laterCleanups(r.drawn.Rapid)
+		defer func() {
+			for _, f := range take() {
+				defer f()
+			}
+		}()
+	}
+	return fn(c)
+}
+
+// Fuzz turns a [Run] or [Live] test function into a target for Go's fuzzer:
+//
+//	func FuzzPayments(f *testing.F) { simtest.Fuzz(f, cfg, payments) }
+//
+// An input's number is a seed, with the faults and aimed repeats that it has in Run, and its bytes add up to eight
+// faults. Config.Situations is ignored. Failures are shrunk and saved as in Run. Without -fuzz, go test runs the
+// regression cases, Config.Seeds seeds, and the inputs in testdata/fuzz.
+//
+// On linux/amd64, an input is interesting only if it covers new code in your module, or hits a step of a service with a
+// new kind of fault. A Live function runs in a child process, so the fuzzer gets no coverage feedback from it. The fuzzer
+// also allows only eight seconds per run, and warns about slower ones. Prefer Live with Config.RandomSeeds and SIM_RUNS=10m.
+func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
+	f.Helper()
+	fuzzTest(f, newTest(f.Name(), cfg.guided(), fn))
+}

@@ -1,0 +1,59 @@
+package simtest
+
+import (
+	"slices"
+	"sync"
+)
+
+// keptReferences has the latest references of a test, by the text of their attempt.
+type keptReferences struct {
+	mu        sync.Mutex
+	byAttempt map[string][]reference
+}
+
+// swap returns the references for a key, after it has stored longer ones.
+func (k *keptReferences) swap(key func() string, made []reference) []reference {
+	const most = 64 // a long search has a new plan for each seed
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if len(made) == 0 && len(k.byAttempt) == 0 {
+		return nil
+	}
+	if old := k.byAttempt[key()]; len(old) >= len(made) {
+		return old
+	}
+	if k.byAttempt == nil || len(k.byAttempt) == most {
+		k.byAttempt = map[string][]reference{}
+	}
+	k.byAttempt[key()] = made
+	return made
+}
+
+// withReferences runs an attempt, and repeats it if it needs references that it didn't have.
+func (r *runner) withReferences(a attempt, run func(attempt) outcome) outcome {
+	if a.References.Makes || r.drawn != nil { // rapid would draw other values
+		return run(a)
+	}
+	calm := attempt{plan: a.plan, pace: a.pace, sizes: a.sizes, options: options{stop: a.stop}}
+	calm.plan.Faults = nil
+	key := sync.OnceValue(func() string { return calm.text("") })
+	made := r.references.swap(key, nil)
+	for {
+		a.References.Made = made
+		o := run(a)
+		// In this process, a function that misses its own faults could fail the test's testing.T.
+		if o.Compared.Needs <= len(made) || o.script.count > 0 && r.procs == nil {
+			return o
+		}
+		next := calm
+		next.References = references{Made: make([]reference, len(made)), Makes: true}
+		for n := range o.script.count {
+			next.skip = append(next.skip, n+1)
+		}
+		got := run(next)
+		if got.result.Virtual == 0 && got.Compared.Reference == nil && got.key() == "" { // the search has stopped it
+			return o
+		}
+		made = r.references.swap(key, append(slices.Clip(made), got.Compared.Reference))
+	}
+}

@@ -1,0 +1,153 @@
+package simtest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"trial/internal/service"
+	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+)
+
+// config is a simtest.Config, whose fields it documents, together with what follows from the call that got it.
+type config struct {
+	Brokers, Seeds, ShrinkRuns                         int
+	Topics                                             []topicConfig
+	Groups                                             []groupSettings
+	Racks, ACLs, Quotas                                []string
+	Users                                              []cluster.User
+	Set                                                map[string]string
+	Engine                                             interface{ Load() (*plan.Engine, error) }
+	Faults                                             faultSet
+	FaultsFor, SeedsFor, ShrinkTime, Limit, Patience   time.Duration
+	Situations, WantCode, WantFailure, Mutant          string
+	RandomConfigs, RandomSeeds, Parallel               bool
+	Strict, KeepGoing, Lossless, Idle, AllowCrashLoops bool
+	Plan                                               func(*cluster.Plan)
+
+	live        bool     // the test function uses real clients
+	fixedPhase  bool     // the test has set FaultsFor
+	openBrokers bool     // it has not set Brokers
+	minimizes   bool     // it has set no limit of shrinking; the defaults then limit only the search for milder faults
+	scenarios   []string // set by CheckEngine
+}
+
+// topicConfig is a simtest.Topic.
+type topicConfig struct {
+	Name                 string
+	Partitions, Replicas int
+	Set                  map[string]string
+}
+
+// groupSettings is a simtest.Group.
+type groupSettings struct {
+	Name string
+	Set  map[string]string
+}
+
+const defaultLimit = 5 * time.Minute
+
+// withDefaults completes the config of Run, or of Live.
+func (c config) withDefaults(live bool) config {
+	c.live, c.fixedPhase, c.openBrokers = live, c.FaultsFor != 0, c.Brokers == 0 && c.Engine == nil && len(c.Racks) == 0
+	if live {
+		c.FaultsFor = cmp.Or(c.FaultsFor, time.Minute)
+	}
+	def := func(n *int, v int) {
+		if *n == 0 {
+			*n = v
+		}
+	}
+	if c.Engine != nil {
+		c.Engine = loadedOnce(sync.OnceValues(c.Engine.Load))
+	}
+	if e, _ := c.engine(); e != nil { // the plan has the error
+		def(&c.Brokers, min(int(e.MaxBrokers), plan.DefaultBrokers))
+	}
+	def(&c.Brokers, plan.DefaultBrokers)
+	if n := c.partitions(); n > manyPartitions && c.ShrinkTime == 0 && !c.realBrokers() {
+		def(&c.ShrinkRuns, max(20, 100*manyPartitions/n))
+	}
+	c.minimizes = c.ShrinkRuns == 0 && c.ShrinkTime == 0 && !c.realBrokers()
+	seeds, shrinkTime := 10, 4*time.Hour
+	if c.hitsSimulatedClients() { // a seed has only a few of their many kinds of faults, and one of these is mostly enough
+		seeds, shrinkTime = 20, 2*time.Hour
+	}
+	if c.realBrokers() {
+		seeds = 1
+		def(&c.ShrinkRuns, 5)
+	}
+	if c.SeedsFor == 0 {
+		def(&c.Seeds, seeds)
+	}
+	def(&c.ShrinkRuns, 100)
+	if c.FaultsFor == 0 {
+		c.FaultsFor = time.Duration(plan.DefaultFor)
+	}
+	c.ShrinkTime, c.Patience = cmp.Or(c.ShrinkTime, shrinkTime), cmp.Or(c.Patience, 10*time.Second)
+	if c.Limit == 0 {
+		c.Limit = defaultLimit // an idempotent producer of Java may need delivery.timeout.ms twice
+	}
+	return c
+}
+
+// manyPartitions is the size above which a run takes seconds, so that unlimited shrinking could exceed go test's -timeout.
+const manyPartitions = 200
+
+func (c config) partitions() (sum int) {
+	for _, t := range c.Topics {
+		sum += t.Partitions
+	}
+	return sum
+}
+
+// check returns an error for a field that is wrong with any seed.
+func (c config) check() error {
+	switch {
+	case len(c.Topics) == 0 && c.scenarios == nil:
+		return errors.New(`the config has no topic; add one, as in: Topics: []simtest.Topic{{Name: "orders", Partitions: 3}}`)
+	case c.Situations != "" && !c.live:
+		return errors.New("Config.Situations (fault scenarios) needs simtest.Live; in Run, set Faults: simtest.Everywhere")
+	case !c.Faults.known():
+		return fmt.Errorf("faults %q: use simtest.Everywhere, simtest.Budget or simtest.Unbounded, or a kind such as simtest.Crashes", c.Faults)
+	case c.Seeds < 0 || min(c.SeedsFor, c.FaultsFor, c.Limit, c.Patience) < 0:
+		return errors.New("the fields Seeds, SeedsFor, FaultsFor, Limit and Patience must not be negative; 0 is their default")
+	case len(c.Racks) > c.Brokers:
+		return fmt.Errorf("Config.Racks names %d racks, but there are only %d brokers; set Config.Brokers", len(c.Racks), c.Brokers)
+	case c.Seeds > 0 && c.SeedsFor > 0:
+		return errors.New("set either Seeds or SeedsFor")
+	}
+	if err := c.selection().Lists().Check(); err != nil {
+		return fmt.Errorf("Config.Situations: %w", err)
+	}
+	return nil
+}
+
+// checkGuided returns an error for a field that has no effect when a tool chooses the runs, whose number the flag sets.
+func (c config) checkGuided(tool, flag string) error {
+	switch {
+	case c.expectsFailure():
+		field, _ := c.expectation()
+		return fmt.Errorf("%s needs simtest.Run or simtest.Live, because %s stops at the first failure", field, tool)
+	case c.SeedsFor != 0:
+		return fmt.Errorf("SeedsFor needs simtest.Run or simtest.Live; for %s, use %s", tool, flag)
+	}
+	return nil
+}
+
+func (c config) selection() service.Selection {
+	if words := service.Selection(strings.Fields(strings.ReplaceAll(c.Situations, ",", " "))); words.Check() == nil {
+		return words
+	}
+	return service.ParseSelection(c.Situations)
+}
+
+// isParallel reports whether several runs of Run may happen in this process at the same time.
+func (c config) isParallel() bool { return c.Parallel && !c.live && !c.realBrokers() }
+
+// testsBrokers reports whether the brokers themselves are under test. Then no run is screened or parked.
+func (c config) testsBrokers() bool { return c.Engine != nil || c.Mutant != "" || c.scenarios != nil }
