@@ -26,48 +26,48 @@ func (r *runner) mistakes(t testing.TB) baseline.List {
 		for _, e := range all.Kept() {
 			gotest.WarnIfGone(e.Trial, baseline.FileName)
 		}
-		r.file = new(all.For(r.trialName()))
+		r.file = new(all.For(r.TrialName()))
 	}
 	return *r.file
 }
 
-// mistakesAt returns the mistakes of the failures with a key. A testing.T does not tell which of its checks have failed, so that
+// MistakesAt returns the mistakes of the failures with a key. A testing.T does not tell which of its checks have failed, so that
 // mistake has no kind, and no entry accepts it.
-func (r *runner) mistakesAt(o *outcome, key string) []baseline.Entry {
+func (r *runner) MistakesAt(o *outcome, key string) []baseline.Entry {
 	list := o.Mistakes[key]
 	if strings.HasPrefix(key, failedT) {
 		return []baseline.Entry{{}}
 	} else if list == nil {
-		list = []baseline.Entry{ownMistake(key, o.script.tally)}
+		list = []baseline.Entry{ownMistake(key, o.Script.Tally)}
 	}
 	return xslices.Map(list, func(e baseline.Entry) baseline.Entry {
-		e.Subject = r.withoutLines(e.Subject)
+		e.Subject = r.WithoutLines(e.Subject)
 		return e
 	})
 }
 
 // withoutAccepted removes the accepted failures of a run that has a new one, so that shrinking and the report follow that one.
 func (r *runner) withoutAccepted(a attempt, o outcome) outcome {
-	if a.Tolerance == nil || len(o.struck()) == 0 {
+	if a.Tolerance == nil || len(o.Struck()) == 0 {
 		return o
 	}
-	isNew, byKey := func(e baseline.Entry) bool { return len(a.Tolerance.Mistakes.Accepting(a.Tolerance.entry(e))) == 0 }, map[string][]baseline.Entry{}
-	for _, key := range o.keys() {
-		byKey[key] = xslices.Filter(r.mistakesAt(&o, key), isNew)
+	isNew, byKey := func(e baseline.Entry) bool { return len(a.Tolerance.Mistakes.Accepting(a.Tolerance.Entry(e))) == 0 }, map[string][]baseline.Entry{}
+	for _, key := range o.Keys() {
+		byKey[key] = xslices.Filter(r.MistakesAt(&o, key), isNew)
 	}
-	if fails := xslices.Filter(o.fails, func(f failure) bool { return len(byKey[f.Key]) > 0 }); len(fails) > 0 {
-		o.fails, o.Mistakes = fails, byKey
+	if fails := xslices.Filter(o.Fails, func(f failure) bool { return len(byKey[f.Key]) > 0 }); len(fails) > 0 {
+		o.Fails, o.Mistakes = fails, byKey
 	}
 	return o
 }
 
 // mistakesOf returns the mistakes of all failures of a run.
 func (r *runner) mistakesOf(run *ran) (list []baseline.Entry) {
-	for _, key := range run.keys() {
-		list = append(list, r.mistakesAt(&run.outcome, key)...)
+	for _, key := range run.Keys() {
+		list = append(list, r.MistakesAt(&run.outcome, key)...)
 	}
 	for i := range list {
-		list[i].Faults = run.in.shrunk()
+		list[i].Faults = run.In.Shrunk()
 	}
 	return list
 }
@@ -78,10 +78,10 @@ func (r *runner) offer(e baseline.Entry) {
 
 // writeOffers prints the commands that accept the mistakes, the warnings and the shortfalls of the test, if go test keeps artifacts.
 func (x *executor) writeOffers() {
-	t, s := x.t, x.search
+	t, s := x.t, x.Search
 	t.Helper()
 	if s.Baseline {
-		for _, f := range s.Findings(func(o *search.Outcome) *search.Outcome { return s.Shrink(x.ctx, o) }) {
+		for _, f := range s.Findings(func(o *search.Outcome) *search.Outcome { return s.Shrink(x.Ctx, o) }) {
 			s.Offers = append(s.Offers, f.Offer)
 		}
 	}
@@ -98,7 +98,7 @@ func (x *executor) writeOffers() {
 	if !gotest.KeepsArtifacts() || x.found || len(x.offers) == 0 {
 		return
 	}
-	dir := filepath.Join(t.ArtifactDir(), strconv.Itoa(max(x.call, 1)))
+	dir := filepath.Join(t.ArtifactDir(), strconv.Itoa(max(x.Call, 1)))
 	write := func(file, about string, o baseline.Offer) {
 		t.Helper()
 		o.Folder, o.Gap = gotest.FirstDir, s.OfferGap("Config.KeepGoing", "-timeout")

@@ -153,8 +153,8 @@ func TestAFailureNamesDeniedClients(t *testing.T) {
 		return s.Err()
 	})
 	var fromChild outcome
-	fromChild.finish(o.summary())
-	if got := fromChild.access(); got != "access: shop got SASL_AUTHENTICATION_FAILED\n" {
+	fromChild.Finish(o.Summary())
+	if got := fromChild.Access(); got != "access: shop got SASL_AUTHENTICATION_FAILED\n" {
 		t.Errorf("the report has %q", got)
 	}
 }

@@ -51,7 +51,7 @@ func (c *Cluster) bookPromise(b *promise.Check, excused promise.Records) {
 		withoutIDs := fmt.Sprintf("%q had nothing to check, because the ids of its records are empty, as that of %v; "+
 			"correct the Field, Header or Key in Acked(...).By(...)", name, b.Records[0])
 		x := coverage.Comparison{Check: b, Excused: excused, WithoutIDs: withoutIDs}.Round()
-		c.book(claim{ofPromise, coverage.Name(name), x.Status, x.Why + remedies[x.Why], x.Records})
+		c.book(claim{Kind: ofPromise, Name: coverage.Name(name), Status: x.Status, Why: x.Why + remedies[x.Why], Records: x.Records})
 	} else if !c.cfg.Idle {
 		why := b.Title + " checked nothing, because no record was acknowledged. If that is expected, set Config.Idle"
 		c.book(claimOf(ofPromise, name, false, why+b.Explain(c.saw, nil).Details()))

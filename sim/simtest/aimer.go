@@ -42,14 +42,14 @@ const paidEvents, firstSeeds, mostBasic = manyEvents / 3, 20, 24
 // add takes the aims of a run that has passed. It replaces a base that has been tried, which varies the seed and the earlier faults.
 func (e *aimer) add(base attempt, cause aimKey, found []aim) {
 	calm := base
-	calm.plan.Faults, calm.repeatsFaults = nil, false
+	calm.Plan.Faults, calm.RepeatsFaults = nil, false
 	for _, a := range found {
 		from := &base
 		if a.gap == (gap{}) {
 			from = &calm
 		}
-		if len(from.plan.Faults) == 0 {
-			e.calmSteps[a.from], e.calmSteps[a.to] = true, true
+		if len(from.Plan.Faults) == 0 {
+			e.calmSteps[a.From], e.calmSteps[a.To] = true, true
 		}
 		key := [2]aimKey{a.aimKey}
 		if e.isAtNewStep(a) { // such code depends on what the fault has left behind
@@ -60,14 +60,14 @@ func (e *aimer) add(base attempt, cause aimKey, found []aim) {
 			k = &knownAim{}
 			e.index[key], e.list = k, append(e.list, k)
 		}
-		if k.base == nil || len(from.plan.Faults) < len(k.base.plan.Faults)+min(k.tries, 1) {
+		if k.base == nil || len(from.Plan.Faults) < len(k.base.Plan.Faults)+min(k.tries, 1) {
 			*k = knownAim{aim: a, base: from}
 		}
 	}
 }
 
 func (e *aimer) isAtNewStep(a aim) bool {
-	return a.class.from != 0 && !e.calmSteps[a.class.from] || a.class.to != 0 && !e.calmSteps[a.class.to]
+	return a.Class.From != 0 && !e.calmSteps[a.Class.From] || a.Class.To != 0 && !e.calmSteps[a.Class.To]
 }
 
 // addSeed takes a seed's run, and a share of its work.
@@ -76,7 +76,7 @@ func (e *aimer) addSeed(in input, o *outcome, share int64) {
 		return
 	} else if e.index == nil {
 		e.index, e.tries, e.calmSteps = map[[2]aimKey]*knownAim{}, map[aimKey]int{}, map[uint64]bool{}
-		e.random = engine.NewStream(in.plan.Seed, "simtest/aims")
+		e.random = engine.NewStream(in.Plan.Seed, "simtest/aims")
 	}
 	hasDraws := in.hasDraws || len(o.Words) > 0
 	for _, k := range e.list {
@@ -84,28 +84,28 @@ func (e *aimer) addSeed(in input, o *outcome, share int64) {
 			k.base = nil
 		}
 	}
-	e.seed, e.seedEvents, e.credit = in, o.result.Events, e.credit+min(o.result.Events, paidEvents)*share/100
+	e.seed, e.seedEvents, e.credit = in, o.Result.Events, e.credit+min(o.Result.Events, paidEvents)*share/100
 	e.needsCalm = o.Services > 0 && (e.needsCalm || hasDraws || e.runs == 0 || in.index%100 == 0)
-	e.add(in.attempt, aimKey{}, o.aims)
+	e.add(in.attempt, aimKey{}, o.Aims)
 }
 
 // cost is least for the aim to try next: one of a class that hasn't been tried, at a step that only faults bring about. An aim of a
 // known class follows after other faults, or at another visit.
 func (e *aimer) cost(k *knownAim) int {
-	cost, earlier := 3*(k.rank*(1+e.tries[k.class])+k.tries), len(k.base.plan.Faults)
+	cost, earlier := 3*(k.Rank*(1+e.tries[k.Class])+k.tries), len(k.base.Plan.Faults)
 	switch {
 	case earlier > fewFaults: // such a run takes longer, and so does shrinking it
 		return cost + 5
-	case e.isAtNewStep(k.aim) && k.what == string(faults.Kill):
-		return 3*(k.rank+k.tries) + 3*(earlier-1) - 1 + e.tries[k.class]/3
-	case earlier > 0 && !k.after.isOwn:
+	case e.isAtNewStep(k.aim) && k.What == string(faults.Kill):
+		return 3*(k.Rank+k.tries) + 3*(earlier-1) - 1 + e.tries[k.Class]/3
+	case earlier > 0 && !k.After.IsOwn:
 		cost += 2
 	}
 	return cost + earlier
 }
 
 func (e *aimer) isDue(k *knownAim) bool {
-	return e.seed.isLast && e.runs < mostBasic && k.isBasic && len(k.base.plan.Faults) == 0 && e.tries[k.class] == 0
+	return e.seed.isLast && e.runs < mostBasic && k.IsBasic && len(k.base.Plan.Faults) == 0 && e.tries[k.Class] == 0
 }
 
 // next returns a repeat, if the seeds have paid for one.
@@ -123,52 +123,52 @@ func (e *aimer) next() (in input, ok bool) {
 	in = input{name: e.seed.name, attempt: e.seed.attempt}
 	switch {
 	case e.needsCalm && (e.runs == 0 || e.credit >= 3*e.seedEvents): // some must remain for faults
-		e.needsCalm, in.plan.Faults, in.repeatsFaults = false, nil, false
+		e.needsCalm, in.Plan.Faults, in.RepeatsFaults = false, nil, false
 	case e.needsCalm, best == nil:
 		return in, false
 	default:
 		k := best[e.random.Pick(len(best))]
 		k.tries++
-		e.tries[k.class]++
-		e.latest = k.class
+		e.tries[k.Class]++
+		e.latest = k.Class
 		in.attempt = *k.base
-		in.plan.Faults = slices.Concat(in.plan.Faults, k.draw(e.random)).Sorted()
+		in.Plan.Faults = slices.Concat(in.Plan.Faults, k.Draw(e.random)).Sorted()
 	}
-	in.aims, in.RecordsSteps = false, true
+	in.Aims, in.RecordsSteps = false, true
 	return in, true
 }
 
 // addRepeat takes the result of next.
 func (e *aimer) addRepeat(in input, o *outcome) {
-	e.runs, e.credit = e.runs+1, e.credit-max(o.result.Events, e.seedEvents/10) // a skipped run has no result
-	if o.key() == "" && in.RecordsSteps {
-		e.add(in.attempt, e.latest, o.aims)
+	e.runs, e.credit = e.runs+1, e.credit-max(o.Result.Events, e.seedEvents/10) // a skipped run has no result
+	if o.Key() == "" && in.RecordsSteps {
+		e.add(in.attempt, e.latest, o.Aims)
 	}
 }
 
 // mayAim reports whether the random faults of a plan may be replaced by aimed ones.
 func (r *runner) mayAim(a attempt) bool {
-	return !r.cfg.live && r.cfg.Faults != noFaults && r.cfg.scenarios == nil && !r.cfg.realBrokers() && r.cfg.keepsDrawnFaults(a.plan)
+	return !r.Config.Live && r.Config.Faults != noFaults && r.Config.Scenarios == nil && !r.Config.RealBrokers() && r.Config.KeepsDrawnFaults(a.Plan)
 }
 
-// aimAfter implements search.Plan.Then. It makes the repeats that a seed has paid for, and returns the first one that fails.
-func (x *executor) aimAfter(passed *search.Outcome) (failed search.Attempt, ok bool) {
+// AimAfter implements search.Plan.Then. It makes the repeats that a seed has paid for, and returns the first one that fails.
+func (x *executor) AimAfter(passed *search.Outcome) (failed search.Attempt, ok bool) {
 	seed := ranOf(passed)
-	x.aimer.addSeed(seed.in, &seed.outcome, share(seed.in.index))
-	for seed.in.hasRepeats && !x.isSingle && x.ctx.Err() == nil {
+	x.aimer.addSeed(seed.In, &seed.outcome, share(seed.In.index))
+	for seed.In.hasRepeats && !x.isSingle && x.Ctx.Err() == nil {
 		in, more := x.aimer.next()
 		if !more {
 			break
 		}
-		a := x.inputFor(in.planned()).attempt
-		a.Screened, a.Hasty = !x.cfg.testsBrokers(), x.mayScreen()
-		a.SkipsFinalChecks = a.Screened && !slices.ContainsFunc(a.plan.Faults, func(f faults.Fault) bool { return !service.HitsService(f) })
-		o := x.repeat(a, "")
-		if x.aimer.addRepeat(in, &o); o.key() != "" {
+		a := x.inputFor(in.Planned()).attempt
+		a.Screened, a.Hasty = !x.Config.TestsBrokers(), x.mayScreen()
+		a.SkipsFinalChecks = a.Screened && !slices.ContainsFunc(a.Plan.Faults, func(f faults.Fault) bool { return !service.HitsService(f) })
+		o := x.Repeat(a, "")
+		if x.aimer.addRepeat(in, &o); o.Key() != "" {
 			in.RecordsSteps = false
-			return in.planned(), true
+			return in.Planned(), true
 		}
-		if len(a.plan.Faults)+len(o.Repaired.Exits)+len(o.Repaired.Outputs)+len(o.Met.Accepted) == 0 && !o.Skipped {
+		if len(a.Plan.Faults)+len(o.Repaired.Exits)+len(o.Repaired.Outputs)+len(o.Met.Accepted) == 0 && !o.Skipped {
 			x.passedWithoutFaults = true
 		}
 	}

@@ -22,14 +22,14 @@ func (c *Cluster) aims() (list []aim) {
 	if c.steps == nil {
 		return nil
 	}
-	choices := c.cfg.choices(new(c.stage.Plan()))
-	for _, g := range c.steps.gaps {
-		visits := xslices.Filter(g.sample, func(v visit) bool { return c.mayStrikeAt(c.clientFaults.origin.Add(clock.Duration(v.at))) })
+	choices := c.cfg.Choices(new(c.stage.Plan()))
+	for _, g := range c.steps.Gaps {
+		visits := xslices.Filter(g.Sample, func(v visit) bool { return c.mayStrikeAt(c.clientFaults.origin.Add(clock.Duration(v.At))) })
 		if len(visits) == 0 {
 			continue
 		}
-		for _, f := range choices.At(g.moment, c.beyondSession(visits[0].machine)) {
-			if f.Action != faults.Reset || c.db.callsOf([]string{visits[0].machine}) > 0 {
+		for _, f := range choices.At(g.Moment, c.beyondSession(visits[0].Machine)) {
+			if f.Action != faults.Reset || c.db.callsOf([]string{visits[0].Machine}) > 0 {
 				list = append(list, aimAt(g.gap, f, visits))
 			}
 		}
@@ -38,7 +38,7 @@ func (c *Cluster) aims() (list []aim) {
 }
 
 func (c *Cluster) mayStrikeAt(at clock.Instant) bool {
-	return !c.cfg.fixedPhase || time.Duration(at) < c.cfg.FaultsFor
+	return !c.cfg.FixedPhase || time.Duration(at) < c.cfg.FaultsFor
 }
 
 func (c *Cluster) beyondSession(machine string) clock.Duration {
@@ -59,12 +59,12 @@ func (c *Cluster) partitions() (list []aim) {
 			}
 		}
 	}
-	if len(sends) == 0 || !c.cfg.allows(service.Brokers) || len(c.brokers) < 3 || c.cfg.Engine != nil {
+	if len(sends) == 0 || !c.cfg.Allows(service.Brokers) || len(c.brokers) < 3 || c.cfg.Engine != nil {
 		return nil
 	}
 	clients := xslices.Filter(run.Clients(c.stage), func(name string) bool { return name != adminName && mayBeInstance(name) })
 	victims := xslices.Filter(run.Machines(c.stage), mayBeInstance)
-	maySplit := len(victims) > 0 && c.clientFaults.begun && c.cfg.Faults.hitsServices()
+	maySplit := len(victims) > 0 && c.clientFaults.begun && c.cfg.Faults.HitsServices()
 	for _, broker := range c.brokers {
 		cut := func(s *engine.Stream) faults.Schedule {
 			return faults.Schedule{{At: sends[s.Pick(len(sends))], Action: faults.Cut, Left: []faults.Target{{Node: broker}}, Right: []faults.Target{{Node: faults.Rest}}, For: longPartition}}

@@ -30,8 +30,8 @@ func assignEvenly(members []client.Subscriber, partitions []client.TopicPartitio
 func failsLike(t *testing.T, cfg Config, pattern string, fn func(*Cluster)) {
 	t.Helper()
 	_, _, o := try(t, cfg, func(c *Cluster) error { fn(c); return nil })
-	if len(o.fails) != 1 || !regexp.MustCompile(pattern).MatchString(o.fails[0].Text) || time.Duration(o.fails[0].At) > 30*time.Second {
-		t.Errorf("the failures are %v, want soon %s", o.fails, pattern)
+	if len(o.Fails) != 1 || !regexp.MustCompile(pattern).MatchString(o.Fails[0].Text) || time.Duration(o.Fails[0].At) > 30*time.Second {
+		t.Errorf("the failures are %v, want soon %s", o.Fails, pattern)
 	}
 }
 
@@ -77,8 +77,8 @@ func TestTheStoryBlamesTheAssignorOfAService(t *testing.T) {
 		c.RunFor(time.Minute)
 		return nil
 	})
-	if o := r.traced(t, a, artifacts{Story: true}); !regexp.MustCompile(`fix: .*assignor`).MatchString(o.story) {
-		t.Errorf("%v\n%s", o.fails, o.story)
+	if o := r.Traced(t, a, artifacts{Story: true}); !regexp.MustCompile(`fix: .*assignor`).MatchString(o.Story) {
+		t.Errorf("%v\n%s", o.Fails, o.Story)
 	}
 }
 

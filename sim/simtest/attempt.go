@@ -15,18 +15,18 @@ import (
 
 // attempt is the input of one run, except the function. A plan file or a value of SIM_SHRUNK has all but its options.
 type attempt struct {
-	plan    plan.Plan
-	round   service.Round // of a fault scenario
-	skip    []int         // faults of the function that are left out, counted from 1
-	sizes   []size        // smaller sizes than the function chose
-	pace    time.Duration // see service.Pace.Effects
-	inOrder bool          // goroutines run in the order in which they became ready
-	// needs has the names of the settings that the failure needs, for its report. It is nil if they are not known.
-	needs []string
-	// quickRestarts marks a regression case that was saved when a stopped broker did not wait for its session.
-	quickRestarts bool
-	// repeatsFaults makes the faults follow the work. Without it they keep the times of the plan.
-	repeatsFaults bool
+	Plan    plan.Plan
+	Round   service.Round // of a fault scenario
+	Skip    []int         // faults of the function that are left out, counted from 1
+	Sizes   []size        // smaller sizes than the function chose
+	Pace    time.Duration // see service.Pace.Effects
+	InOrder bool          // goroutines run in the order in which they became ready
+	// Needs has the names of the settings that the failure needs, for its report. It is nil if they are not known.
+	Needs []string
+	// QuickRestarts marks a regression case that was saved when a stopped broker did not wait for its session.
+	QuickRestarts bool
+	// RepeatsFaults makes the faults follow the work. Without it they keep the times of the plan.
+	RepeatsFaults bool
 
 	options
 }
@@ -47,15 +47,15 @@ type options struct {
 	SkipsFinalChecks bool // its faults hit only services, so it needs no final read, unless the function injects faults too
 	RecordsSteps     bool // for aimed faults
 
-	aims bool            // a pass may be repeated with a power failure at its margin
-	stop <-chan struct{} `json:"-"` // ends the process of the run; may be nil
+	Aims bool            // a pass may be repeated with a power failure at its margin
+	Stop <-chan struct{} `json:"-"` // ends the process of the run; may be nil
 }
 
 // size is a number that the function chose, and that shrinking can reduce: "count 2" is the second call of
 // Count, "replicas payments" the number of machines of a service.
 type size struct {
-	what string
-	n    int
+	What string
+	N    int
 }
 
 // artifacts are the files that a run writes, "" for none.
@@ -91,17 +91,17 @@ type tolerance struct {
 	Surveys  bool
 }
 
-func (t *tolerance) entry(e baseline.Entry) baseline.Entry {
+func (t *tolerance) Entry(e baseline.Entry) baseline.Entry {
 	e.Trial, e.Situation, e.Situations, e.Drawn, e.Seed, e.Faults = t.Run.Trial, t.Run.Situation, t.Run.Situations, t.Run.Drawn, t.Run.Seed, t.Run.Faults
 	e.Window, e.Source, e.Version, e.Since = t.Run.Window, t.Run.Source, t.Run.Version, max(e.Since, t.Run.Since)
 	return e
 }
 
-// shapedPlan returns the plan with the brokers and partitions that the round of the attempt names.
-func (a attempt) shapedPlan() plan.Plan {
-	p := a.plan
+// ShapedPlan returns the plan with the brokers and partitions that the round of the attempt names.
+func (a attempt) ShapedPlan() plan.Plan {
+	p := a.Plan
 	p.Topics = slices.Clone(p.Topics)
-	for _, f := range a.round {
+	for _, f := range a.Round {
 		p.Brokers = max(p.Brokers, int32(service.BrokersOf(f)))
 		for i, t := range p.Topics {
 			p.Topics[i].Partitions = cmp.Or(int32(service.PartitionsOf(f)), t.Partitions)
@@ -110,8 +110,8 @@ func (a attempt) shapedPlan() plan.Plan {
 	return p
 }
 
-// without returns the attempt without the fault of the function, the round or the plan that has caused a kill.
-func (a attempt) without(kill promise.Fault) attempt {
+// Without returns the attempt without the fault of the function, the round or the plan that has caused a kill.
+func (a attempt) Without(kill promise.Fault) attempt {
 	remove := func(list []faults.Fault) []faults.Fault {
 		for i, f := range slices.Backward(list) {
 			if f.At <= kill.At && (f.Action == kill.Action() || f.Action == service.SuddenKill) {
@@ -121,27 +121,27 @@ func (a attempt) without(kill promise.Fault) attempt {
 		return list
 	}
 	a.Window = nil
-	switch round := remove(a.round); {
+	switch round := remove(a.Round); {
 	case kill.Own > 0:
-		a.skip = append(slices.Clone(a.skip), kill.Own)
-	case len(round) < len(a.round):
-		a.round = round
+		a.Skip = append(slices.Clone(a.Skip), kill.Own)
+	case len(round) < len(a.Round):
+		a.Round = round
 	default:
-		a.plan.Faults = remove(a.plan.Faults)
+		a.Plan.Faults = remove(a.Plan.Faults)
 	}
 	return a
 }
 
-// migrate gives an old regression case the quick restarts that the test had by default when the case was saved.
-func (a *attempt) migrate(c config, isOld bool) {
-	if a.quickRestarts = isOld && c.Engine == nil && !c.mirrorsKafka(); a.quickRestarts {
-		a.plan.ImplyQuickRestart()
+// Migrate gives an old regression case the quick restarts that the test had by default when the case was saved.
+func (a *attempt) Migrate(c config, isOld bool) {
+	if a.QuickRestarts = isOld && c.Engine == nil && !c.MirrorsKafka(); a.QuickRestarts {
+		a.Plan.ImplyQuickRestart()
 	}
 }
 
-// variables returns those that select an attempt, whatever faults its seed has.
-func (a attempt) variables() string {
-	return gotest.ShrunkVariables(a.plan.Seed, a.shrunk())
+// Variables returns those that select an attempt, whatever faults its seed has.
+func (a attempt) Variables() string {
+	return gotest.ShrunkVariables(a.Plan.Seed, a.Shrunk())
 }
 
 // formingFor is how long the cluster can form before faults start. formingLimit is the

@@ -65,8 +65,8 @@ func TestRunAuditsCommitsAndCrashes(t *testing.T) {
 			got = all[0]
 		}
 		hasLine := got.Kind == "" || c.crashes || name == "no commit" || strings.HasPrefix(got.Line, "audit_test.go:")
-		if o.key() != "" || len(all) > 1 || got.Kind != c.want.Kind || got.Subject != c.want.Subject || !hasLine {
-			t.Errorf("%s: failures %v, warnings %+v", name, o.fails, all)
+		if o.Key() != "" || len(all) > 1 || got.Kind != c.want.Kind || got.Subject != c.want.Subject || !hasLine {
+			t.Errorf("%s: failures %v, warnings %+v", name, o.Fails, all)
 		}
 	}
 }

@@ -123,7 +123,7 @@ func (c *Cluster) await(limit time.Duration, conds []Condition) {
 		c.stalledBy(w, text)
 	}
 	c.mu.Lock()
-	c.seen.StandsStill = c.seen.StandsStill || !c.log.hasOwnFailure()
+	c.seen.StandsStill = c.seen.StandsStill || !c.log.HasOwnFailure()
 	c.mu.Unlock()
 	c.fatal(c.where(), "%s%s", text, c.restrictions())
 }

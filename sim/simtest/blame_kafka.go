@@ -14,12 +14,12 @@ func (c *Cluster) stalledBy(w *promise.Weakness, headline string) {
 	where := c.where()
 	key, text := keyWith(w, where), where+": "+headline+" ["+w.Name()+"]"+promise.Labelled("cause", w.Cause())+promise.Labelled("fix", w.Helps())
 	c.mu.Lock()
-	e := ownMistake(where, c.log.script.tally)
+	e := ownMistake(where, c.log.Script.Tally)
 	e.Known = string(w.Kind)
 	c.noteMistake(key, e)
 	c.noteBrief(text, brief{Codes: []string{e.Known}, Weakness: w})
 	c.mu.Unlock()
-	c.failed(failure{key, c.now(), text})
+	c.failed(failure{Key: key, At: c.now(), Text: text})
 	c.stop()
 }
 
@@ -64,7 +64,7 @@ func (g *GroupConsumer) withheld(c *Cluster) *promise.Weakness {
 func (c *Cluster) noteWeaknesses(all []checks.Weakness) {
 	affecting := promise.AffectingClients(all)
 	c.seen.Weaknesses = xslices.Union(xslices.Map(affecting, func(w checks.Weakness) weakness.Kind { return w.Kind }))
-	if len(affecting) > 0 && c.log.hasOwnFailure() && c.seen.Briefs[c.log.fails[0].Text].Told == nil {
+	if len(affecting) > 0 && c.log.HasOwnFailure() && c.seen.Briefs[c.log.Fails[0].Text].Told == nil {
 		c.line("%s", promise.Unrelated(affecting))
 	}
 }

@@ -6,11 +6,11 @@ import "fmt"
 func (c *Cluster) note(n note) int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.log.apply(n)
+	c.log.Apply(n)
 	if c.sink != nil {
 		c.sink(n)
 	}
-	return c.log.script.count
+	return c.log.Script.Count
 }
 
 // call notes a call of the function or of a service, for the comparison of two runs.
@@ -20,4 +20,4 @@ func (c *Cluster) call(format string, args ...any) {
 }
 
 // where returns the line of the test that has called this package.
-func (c *Cluster) where() string { return c.test.where() }
+func (c *Cluster) where() string { return c.test.Where() }

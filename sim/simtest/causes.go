@@ -27,7 +27,7 @@ func (c *Cluster) brokeAt(at time.Duration, key, title string, f *promise.Failur
 	var replicas []known.Replica
 	for _, s := range c.services {
 		for _, machine := range s.Machines() {
-			replicas = append(replicas, known.Replica{Name: machine, Started: lastEnd(machine, c.log.script.story, crashes)})
+			replicas = append(replicas, known.Replica{Name: machine, Started: lastEnd(machine, c.log.Script.Story, crashes)})
 		}
 	}
 	p := coverage.Recognize(f, c.saw, at, xslices.Filter(replicas, func(r known.Replica) bool { return c.stage.Up(r.Name) }))
@@ -37,8 +37,8 @@ func (c *Cluster) brokeAt(at time.Duration, key, title string, f *promise.Failur
 		coverage.NameBug(f, c.saw.Tap, at, replicas)
 	}
 	key = keyWith(f.Weakness, key)
-	c.noteMistake(key, search.MistakeOf(f, c.log.script.tally.families(), p))
-	if c.log.placeOf(key) == 0 {
+	c.noteMistake(key, search.MistakeOf(f, c.log.Script.Tally.Families(), p))
+	if c.log.PlaceOf(key) == 0 {
 		c.seen.Broken = title
 		c.seen.BrokenClaim = claim
 		hasEnded := slices.ContainsFunc(replicas, func(r known.Replica) bool { return r.Started > 0 })

@@ -26,27 +26,27 @@ func checkEngine(t *testing.T, cfg config, scenarios []string) {
 	if err != nil {
 		t.Fatal(escape.Text(err.Error()))
 	}
-	cfg.Engine, cfg.RandomSeeds, cfg.scenarios = loadedOnce(func() (*plan.Engine, error) { return e, nil }), true, scenarios
+	cfg.Engine, cfg.RandomSeeds, cfg.Scenarios = loadedOnce(func() (*plan.Engine, error) { return e, nil }), true, scenarios
 	if len(scenarios) == 0 {
-		cfg.scenarios = []string{plan.Core}
+		cfg.Scenarios = []string{plan.Core}
 	}
 	if cfg.SeedsFor == 0 {
 		cfg.Seeds = cmp.Or(cfg.Seeds, engineSeeds)
 	}
-	for i := range cfg.scenarios { // a wrong one must not wait for its seed
-		_, err = cfg.draw(uint64(i))
+	for i := range cfg.Scenarios { // a wrong one must not wait for its seed
+		_, err = cfg.Draw(uint64(i))
 		if err != nil {
 			t.Fatal(escape.Text(err.Error()))
 		}
 	}
-	r := &runner{test: &test{cfg: cfg, name: t.Name(), call: gotest.CountCall(t)}, totals: &totals{}}
-	c := &engineCheck{executor: r.newExecutor(t)}
-	c.search.Executor, c.search.Observer = c, c
-	c.runAll()
+	r := &runner{test: &test{Config: cfg, Name: t.Name(), Call: gotest.CountCall(t)}, totals: &totals{}}
+	c := &engineCheck{executor: r.NewExecutor(t)}
+	c.Search.Executor, c.Search.Observer = c, c
+	c.RunAll()
 	c.found = reportFeatures(t, cfg, e) || c.found
 	t.Log(escape.Text(c.summary.Text() + engineLimits(e, c.notes)))
-	if cfg.expectsFailure() && !c.found && !t.Failed() {
-		t.Error(cfg.notFoundText())
+	if cfg.ExpectsFailure() && !c.found && !t.Failed() {
+		t.Error(cfg.NotFoundText())
 	}
 }
 
@@ -60,7 +60,7 @@ func engineToCheck(c config) (*plan.Engine, error) {
 	case c.Faults != noFaults && c.Faults != budget && c.Faults != unbounded:
 		return nil, fmt.Errorf("faults %q: CheckEngine chooses its own faults; use simtest.Unbounded, or leave Faults empty", c.Faults)
 	}
-	e, err := c.engine()
+	e, err := c.LoadEngine()
 	if e == nil {
 		return nil, cmp.Or(err, errors.New(`CheckEngine needs Config.Engine: a GoEngine, or realbroker.Engine("broker.yaml")`))
 	}
@@ -76,21 +76,21 @@ type engineCheck struct {
 }
 
 func (c *engineCheck) Run(_ context.Context, a search.Attempt) *search.Outcome {
-	x := &ran{in: c.inputFor(a)}
+	x := &ran{In: c.inputFor(a)}
 	o := &search.Outcome{Attempt: a, Result: search.Fatal, Run: x}
-	if x.in.err != nil {
+	if x.In.err != nil {
 		return o
 	}
 	runPlan := run.Verify // a program in Go may use a clock or the order of a map by mistake
-	if c.cfg.realBrokers() {
+	if c.Config.RealBrokers() {
 		runPlan = run.Run
 	}
-	x.result = runPlan(x.in.plan, run.RunOptions{})
-	control, due := new(reports.Controls).For(&x.result) // each run decides alone, so that its replay has the same verdict
-	if due && !x.result.Failed() {
-		reports.Overrule(&x.result, runPlan(control, run.RunOptions{}))
+	x.Result = runPlan(x.In.Plan, run.RunOptions{})
+	control, due := new(reports.Controls).For(&x.Result) // each run decides alone, so that its replay has the same verdict
+	if due && !x.Result.Failed() {
+		reports.Overrule(&x.Result, runPlan(control, run.RunOptions{}))
 	}
-	if !x.result.Failed() {
+	if !x.Result.Failed() {
 		o.Result = search.Pass
 	}
 	return o
@@ -104,7 +104,7 @@ func (c *engineCheck) Ran(o *search.Outcome) {
 }
 
 func (c *engineCheck) tellRun(o *search.Outcome) {
-	t, in, res := c.t.(*testing.T), ranOf(o).in, ranOf(o).result
+	t, in, res := c.t.(*testing.T), ranOf(o).In, ranOf(o).Result
 	t.Helper()
 	if in.err != nil {
 		t.Error(escape.Text(in.err.Error()))
@@ -117,7 +117,7 @@ func (c *engineCheck) tellRun(o *search.Outcome) {
 	switch {
 	case !res.Failed():
 		t.Logf("pass: %d records acknowledged, %d delivered, %s", res.Acked, res.Delivered, count(int(res.Faults), "fault"))
-	case c.cfg.wants(res.Sentence(), res.First()):
+	case c.Config.Wants(res.Sentence(), res.First()):
 		t.Log("the wanted failure: ", escape.Text(res.Sentence()))
 		c.found = true
 	default:
@@ -128,7 +128,7 @@ func (c *engineCheck) tellRun(o *search.Outcome) {
 // tell shrinks and stores a failure, and returns its report.
 func (c *engineCheck) tell(t *testing.T, in input, res run.Result) string {
 	t.Helper()
-	o := reports.Options{Runs: c.cfg.ShrinkRuns}
+	o := reports.Options{Runs: c.Config.ShrinkRuns}
 	if in.final || o.Runs < 0 {
 		o.Runs = 1
 	}
@@ -137,10 +137,10 @@ func (c *engineCheck) tell(t *testing.T, in input, res run.Result) string {
 	}
 	mayStore := c.mayStore(in, false) && len(res.Violations) > 0
 	if mayStore {
-		c.regressionCases().KeepUnshrunk(in.plan.Seed, res.Plan.String())
+		c.RegressionCases().KeepUnshrunk(in.Plan.Seed, res.Plan.String())
 	}
 	if !in.final {
-		defer gotest.Announce(t, res.Sentence(), c.line(gotest.SeedVariable(in.plan.Seed)))()
+		defer gotest.Announce(t, res.Sentence(), c.Line(gotest.SeedVariable(in.Plan.Seed)))()
 	}
 	report := reports.Shrink(res, o)
 	text := report.Brief()
@@ -148,13 +148,13 @@ func (c *engineCheck) tell(t *testing.T, in input, res run.Result) string {
 		text = report.Text()
 	}
 	if mayStore {
-		in.stored = c.regressionCases().Keep(t, in.plan.Seed, report.PlanFile())
+		in.stored = c.RegressionCases().Keep(t, in.Plan.Seed, report.PlanFile())
 	}
 	if in.stored != "" {
 		text += gotest.KeptLine(in.stored)
 		in.replay = gotest.EnvPlan + "=" + scenario.ShellWord(filepath.ToSlash(in.stored))
 	}
-	text += "replay: " + c.line(cmp.Or(in.replay, gotest.SeedVariable(in.plan.Seed)))
+	text += "replay: " + c.Line(cmp.Or(in.replay, gotest.SeedVariable(in.Plan.Seed)))
 	if !gotest.KeepsArtifacts() {
 		return text + "\nhint:   add -artifacts for the nodes' logs, and a command that accepts this as a known failure"
 	}

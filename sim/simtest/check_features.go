@@ -18,7 +18,7 @@ func reportFeatures(t *testing.T, c config, e *plan.Engine) (wanted bool) {
 		return false
 	}
 	for _, f := range reports.BrokenFeatures(e) {
-		if c.wants(f.Reason) {
+		if c.Wants(f.Reason) {
 			t.Log("the wanted failure: ", escape.Text(f.Reason))
 			wanted = true
 		} else {

@@ -20,17 +20,17 @@ const momentWait = 20 * clock.Second
 func (x *executor) chosen(seed uint64, choose func(service.Choices) faults.Schedule, isStored bool) (list []input) {
 	var added faults.Schedule
 	build := func(setFaults func(*plan.Plan)) input {
-		p, err := x.cfg.planWith(seed, setFaults)
+		p, err := x.Config.PlanWith(seed, setFaults)
 		return input{attempt: x.attemptOf(p), name: plan.SeedString(seed), err: err}
 	}
 	whole := build(func(p *plan.Plan) {
-		added = choose(x.cfg.choices(p))
+		added = choose(x.Config.Choices(p))
 		for i := range added {
-			if f := &added[i]; x.cfg.live && f.Request.When != "" { // in Live times count from the start of the cluster, and a wait has a limit
+			if f := &added[i]; x.Config.Live && f.Request.When != "" { // in Live times count from the start of the cluster, and a wait has a limit
 				f.At, f.Request.Within = max(f.At, clock.Instant(formingFor+time.Second)), momentWait
 			}
 		}
-		if x.cfg.drawServiceFaults(p); x.cfg.Plan == nil { // see keepsDrawnFaults
+		if x.Config.DrawServiceFaults(p); x.Config.Plan == nil { // see keepsDrawnFaults
 			p.Faults = append(p.Faults, added...)
 		}
 	})
@@ -46,15 +46,15 @@ func (x *executor) chosen(seed uint64, choose func(service.Choices) faults.Sched
 // tryKept begins the search with the regression cases, or with the run of a replay line.
 func (x *executor) tryKept() {
 	x.t.Helper()
-	s := x.search
+	s := x.Search
 	x.planReplayOrKept()
-	x.drive(func() { s.Run(x.ctx) })
-	s.Calm, s.Kept, s.MayKill = nil, nil, x.cfg.live && x.repeats() && x.cfg.mayKill()
+	x.drive(func() { s.Run(x.Ctx) })
+	s.Calm, s.Kept, s.MayKill = nil, nil, x.Config.Live && x.repeats() && x.Config.MayKill()
 }
 
 // tryChosen continues the search with some inputs.
 func (x *executor) tryChosen(list []input) {
 	x.t.Helper()
-	x.search.Seeds = search.Seeds{Count: len(list), Draw: func(i int) search.Attempt { return list[i].planned() }}
-	x.drive(func() { x.search.Run(x.ctx) })
+	x.Search.Seeds = search.Seeds{Count: len(list), Draw: func(i int) search.Attempt { return list[i].Planned() }}
+	x.drive(func() { x.Search.Run(x.Ctx) })
 }

@@ -40,8 +40,8 @@ func ruling(claims []claim, round int) (v coverage.Ruling[*failure]) {
 	return v
 }
 
-// unchecked says why a run has checked none of its promises, or "".
-func (o *outcome) unchecked() string {
+// WhyUnchecked says why a run has checked none of its promises, or "".
+func (o *outcome) WhyUnchecked() string {
 	promises := xslices.Filter(o.Claims, func(x claim) bool { return x.Kind == ofPromise })
 	if len(promises) == 0 { // the function has checks of its own
 		return ""
@@ -49,8 +49,8 @@ func (o *outcome) unchecked() string {
 	return ruling(promises, 1).Unchecked()
 }
 
-// lacksRecords reports whether the run, or one of its promises, has had no record.
-func (o *outcome) lacksRecords() bool {
+// LacksRecords reports whether the run, or one of its promises, has had no record.
+func (o *outcome) LacksRecords() bool {
 	return slices.ContainsFunc(o.Claims, func(x claim) bool {
 		return x.Kind != ofFault && !x.Status.Held() && x.Records == coverage.Records{}
 	})

@@ -30,7 +30,7 @@ const untilCalm = 1000 * clock.Hour
 
 // startedWorker is called after the start of a group member or of a transactional producer.
 func (c *Cluster) startedWorker() {
-	if c.live == nil && c.cfg.Faults.hitsWorkers() {
+	if c.live == nil && c.cfg.Faults.HitsWorkers() {
 		c.beginClientFaults()
 	}
 }
@@ -47,8 +47,8 @@ func (c *Cluster) beginClientFaults() {
 func (c *Cluster) scheduleClientFaults(list faults.Schedule) {
 	for _, f := range list {
 		at, wait := c.clientFaults.origin.Add(clock.Duration(f.At)), untilCalm
-		if _, isDrawn := numberOf(f.Left[0]); isDrawn && c.cfg.fixedPhase {
-			wait = c.cfg.faultPhase() - clock.Duration(at)
+		if _, isDrawn := numberOf(f.Left[0]); isDrawn && c.cfg.FixedPhase {
+			wait = c.cfg.FaultPhase() - clock.Duration(at)
 		}
 		if wait <= 0 {
 			continue
@@ -82,7 +82,7 @@ const (
 func (c *Cluster) awaitClientFaults() {
 	x := &c.clientFaults
 	leave := c.own()
-	waits := x.begun && !x.calmed && (len(x.list) > 0 || c.steps != nil && c.steps.isCalm)
+	waits := x.begun && !x.calmed && (len(x.list) > 0 || c.steps != nil && c.steps.IsCalm)
 	x.calmed = true
 	leave()
 	for from := c.Now(); waits; c.judge(c.runFor(time.Second)) {

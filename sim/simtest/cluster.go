@@ -105,7 +105,7 @@ type exit struct {
 }
 
 // Seed is the seed of the run.
-func (c *Cluster) Seed() uint64 { return c.attempt.plan.Seed }
+func (c *Cluster) Seed() uint64 { return c.attempt.Plan.Seed }
 
 // Rand returns a random number generator that depends only on the seed. Use it for the test's own random choices.
 func (c *Cluster) Rand() *rand.Rand { return c.rng }
@@ -259,7 +259,7 @@ func (c *Cluster) Stage() *cluster.Stage { return c.stage }
 func (c *Cluster) CreateTopic(t Topic) error {
 	c.call("CreateTopic %s", t.Name)
 	c.noteSettings(settings(t.Set)...)
-	return c.ask(func(a *scripted.Admin) *scripted.Asked { return a.CreateTopic(c.cfg.topic(topicConfig(t))) })
+	return c.ask(func(a *scripted.Admin) *scripted.Asked { return a.CreateTopic(c.cfg.TopicOf(topicConfig(t))) })
 }
 
 // DeleteTopic deletes a topic and waits for the result.
@@ -367,7 +367,7 @@ func (c *Cluster) start(what func(*scripted.Admin) *scripted.Asked) *scripted.As
 func (c *Cluster) park() {
 	const generated = 5 * clock.Second // all that parking holds happens more often than this
 	switch {
-	case c.cfg.testsBrokers():
+	case c.cfg.TestsBrokers():
 	case c.cfg.Plan != nil:
 		run.Park(c.stage, clock.Duration(clock.Never))
 	default:

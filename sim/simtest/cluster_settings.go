@@ -31,8 +31,8 @@ func settings(m map[string]string) []plan.Setting {
 	return out
 }
 
-// topic completes a topic with the defaults in Config.Set, or else with those of simtest.
-func (c config) topic(t topicConfig) plan.Topic {
+// TopicOf completes a topic with the defaults in Config.Set, or else with those of simtest.
+func (c config) TopicOf(t topicConfig) plan.Topic {
 	given := plan.Plan{Brokers: int32(min(c.Brokers, plan.MaxBrokers)), Settings: settings(c.Set)}
 	partitions, replicas := plan.TopicDefaults(&given, 1, int32(min(3, c.Brokers)))
 	own := map[string]string{}
@@ -48,18 +48,18 @@ func (c config) topic(t topicConfig) plan.Topic {
 // clamp32 keeps a huge number huge, so that it is refused.
 func clamp32(n int) int32 { return int32(min(max(n, math.MinInt32), math.MaxInt32)) }
 
-// hasRandomConfigs reports whether the seed chooses the settings that the user leaves open. In Run, the fault modes
+// HasRandomConfigs reports whether the seed chooses the settings that the user leaves open. In Run, the fault modes
 // that test only the brokers are searches, and do so by themselves.
-func (c config) hasRandomConfigs() bool {
-	return c.RandomConfigs || !c.live && c.Faults != noFaults && !c.Faults.hitsWorkers()
+func (c config) HasRandomConfigs() bool {
+	return c.RandomConfigs || !c.Live && c.Faults != noFaults && !c.Faults.HitsWorkers()
 }
 
-// mirrorsKafka reports whether a test asks how Kafka behaves, including its timing, rather than searching for a failure.
-func (c config) mirrorsKafka() bool { return !c.RandomConfigs && !c.live && c.Faults == noFaults }
+// MirrorsKafka reports whether a test asks how Kafka behaves, including its timing, rather than searching for a failure.
+func (c config) MirrorsKafka() bool { return !c.RandomConfigs && !c.Live && c.Faults == noFaults }
 
 // removeSurprises takes the random choices out of a plan that a user of Kafka could mistake for Kafka's behaviour.
 func (c config) removeSurprises(p *plan.Plan, e *plan.Engine) {
-	if c.mirrorsKafka() {
+	if c.MirrorsKafka() {
 		p.Buggify = false // short fetch responses and late ISR changes
 		p.Net.TCPTimeout = climate.UsualTCPTimeout()
 	}

@@ -22,14 +22,14 @@ var plainTopic = []Topic{{Name: "orders"}}
 func TestRunWithoutFaultsHasKafkasDefaults(t *testing.T) {
 	for seed := range uint64(30) {
 		c := Config{Topics: plainTopic}.ofRun()
-		p, err := c.plan(seed)
+		p, err := c.PlanOf(seed)
 		must(t, err)
-		if d := c.differences(&p); len(d) > 0 || p.Buggify || time.Duration(p.Net.TCPTimeout) < time.Minute {
+		if d := c.Differences(&p); len(d) > 0 || p.Buggify || time.Duration(p.Net.TCPTimeout) < time.Minute {
 			t.Fatalf("seed %d: %v, buggify %v, TCP timeout %v", seed, d, p.Buggify, p.Net.TCPTimeout)
 		}
 		for _, c := range []Config{{RandomConfigs: true}, {Faults: Brokers}, {Faults: Budget}, {Faults: Unbounded}} {
 			c.Topics = plainTopic
-			if p, _ := c.ofRun().plan(seed); p.Setting("replica.lag.time.max.ms") == "" {
+			if p, _ := c.ofRun().PlanOf(seed); p.Setting("replica.lag.time.max.ms") == "" {
 				t.Fatalf("seed %d of %+v has no random configs", seed, c)
 			}
 		}
@@ -95,13 +95,13 @@ func effectiveValues(p *plan.Plan) map[string]string {
 
 // Whatever a setting changes in a cluster with Kafka's defaults, it must also change among random settings.
 func TestNoRandomSettingOverridesAGivenOne(t *testing.T) {
-	base, err := Config{Topics: plainTopic}.ofRun().plan(0)
+	base, err := Config{Topics: plainTopic}.ofRun().PlanOf(0)
 	must(t, err)
 	defaults, checked := effectiveValues(&base), 0
 	for i, d := range slices.Concat(configs.Brokers(), configs.Topics()) {
 		value, ok := otherValue(d)
 		c := Config{Topics: plainTopic, Set: map[string]string{d.Name: value}}
-		plain, err := c.ofRun().plan(0)
+		plain, err := c.ofRun().PlanOf(0)
 		if !ok || err != nil { // Kafka refuses some values beside its other defaults
 			continue
 		}
@@ -111,7 +111,7 @@ func TestNoRandomSettingOverridesAGivenOne(t *testing.T) {
 		}
 		for seed := range uint64(3) {
 			c.Faults = []Faults{Brokers, Budget, Unbounded}[seed]
-			p, err := c.ofRun().plan(seed + 3*uint64(i))
+			p, err := c.ofRun().PlanOf(seed + 3*uint64(i))
 			if err != nil {
 				t.Fatalf("%s=%s is refused beside random settings: %v", d.Name, value, err)
 			}
@@ -135,7 +135,7 @@ func TestNoRandomSettingOverridesAGivenOne(t *testing.T) {
 func TestRandomSettingsGiveWayToOnesThatTheyContradict(t *testing.T) {
 	set := map[string]string{"replica.fetch.wait.max.ms": "20000", "broker.heartbeat.interval.ms": "4000"}
 	for seed := range uint64(20) {
-		p, err := Config{Topics: plainTopic, Faults: Budget, Set: set}.ofRun().plan(seed)
+		p, err := Config{Topics: plainTopic, Faults: Budget, Set: set}.ofRun().PlanOf(seed)
 		must(t, err)
 		if got := time.Duration(p.SessionTimeout()); got != 9*time.Second {
 			t.Fatalf("seed %d has the session timeout %v", seed, got)
@@ -147,8 +147,8 @@ func TestRandomSettingsGiveWayToOnesThatTheyContradict(t *testing.T) {
 func notesOf(t *testing.T, cfg Config, fn func(*Cluster)) []verdict.Note {
 	cfg.Idle, cfg.Strict, cfg.Seeds = true, true, 1
 	r := newRunner(t.Name(), cfg, fn)
-	r.newExecutor(t).runAll()
-	return r.ignored.list()
+	r.NewExecutor(t).RunAll()
+	return r.Ignored.List()
 }
 
 func TestSettingsThatAreNotSimulatedGetANote(t *testing.T) {

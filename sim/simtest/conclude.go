@@ -16,17 +16,17 @@ import (
 	"trial/sim/internal/gotest"
 )
 
-// conclude gives a test its verdict, however its runs were chosen and executed.
-func (x *executor) conclude() {
+// Conclude gives a test its verdict, however its runs were chosen and executed.
+func (x *executor) Conclude() {
 	t := x.t
 	t.Helper()
-	x.printWarnings(t)
-	isSkipped := x.skipped > 0 && x.passes == 0 && !x.search.HasEnded()
+	x.PrintWarnings(t)
+	isSkipped := x.Skipped > 0 && x.Passes == 0 && !x.Search.HasEnded()
 	if !t.Failed() && !x.found && !isSkipped {
 		x.decide()
 	}
 	x.printIgnored(t)
-	if (t.Failed() || isTiny(x.cfg.FaultsFor, 0)) && !x.toldTiny { // a pass without faults would mislead, too
+	if (t.Failed() || isTiny(x.Config.FaultsFor, 0)) && !x.toldTiny { // a pass without faults would mislead, too
 		if notes := x.durationNotes(x.tiny); notes != "" {
 			t.Log(strings.TrimSpace(notes))
 		}
@@ -39,7 +39,7 @@ func (x *executor) conclude() {
 }
 
 func (x *executor) decide() {
-	t, s := x.t, x.search
+	t, s := x.t, x.Search
 	t.Helper()
 	f := s.Facts()
 	if !s.HasEnded() && len(x.facts.Undone) == 0 {
@@ -48,20 +48,20 @@ func (x *executor) decide() {
 	if len(x.facts.Undone) == 0 && (len(f.Undone) == 0 || !s.HasEnded()) {
 		x.complain(f.Shortfalls)
 	}
-	f.Failed, f.Shortfalls, f.Strict, f.Warnings = f.Failed || t.Failed(), nil, x.cfg.Strict, f.Warnings+len(x.warnings)
+	f.Failed, f.Shortfalls, f.Strict, f.Warnings = f.Failed || t.Failed(), nil, x.Config.Strict, f.Warnings+len(x.Warnings)
 	f.Join(x.facts)
 	switch v := verdict.Decide(f); {
 	case x.found:
 	case v == verdict.Fail:
 		t.Fail()
 	case v == verdict.None:
-		x.fail(noVerdictKind, "", "NO VERDICT after "+count(x.passes, "run")+": "+strings.Join(f.Undone, "; ")+x.remedy())
-	case x.cfg.expectsFailure() && x.passes > 0:
-		t.Errorf("%s (%s, with %v)", x.cfg.notFoundText(), count(x.passes, "run"), x.occurred)
+		x.fail(noVerdictKind, "", "NO VERDICT after "+count(x.Passes, "run")+": "+strings.Join(f.Undone, "; ")+x.remedy())
+	case x.Config.ExpectsFailure() && x.Passes > 0:
+		t.Errorf("%s (%s, with %v)", x.Config.NotFoundText(), count(x.Passes, "run"), x.occurred)
 	case v == verdict.FailStrict:
 		x.fail(strictKind, "", "Config.Strict: "+x.strictText(f))
-	case x.passes > 0:
-		t.Log(escape.Text(x.passText()))
+	case x.Passes > 0:
+		t.Log(escape.Text(x.PassText()))
 	}
 }
 
@@ -79,7 +79,7 @@ func (x *executor) fail(kind, subject, text string) {
 }
 
 func (x *executor) remedy() string {
-	if !x.search.HasEnded() && len(x.facts.Undone) == 0 {
+	if !x.Search.HasEnded() && len(x.facts.Undone) == 0 {
 		return "\nfix: make the fault-free run pass, and check at least one guarantee in it"
 	}
 	return "\nfix: raise -timeout, as in go test -timeout 30m; it also covers Live's rebuild and all earlier tests in the package\n" + x.lastWords
@@ -87,7 +87,7 @@ func (x *executor) remedy() string {
 
 func (x *executor) strictText(f verdict.Facts) string {
 	reasons := xslices.Map(coverage.Texts(x.facts.Shortfalls), func(text string) string { return "INCOMPLETE: " + text })
-	if groups := report.GroupsOf(x.warnings); len(groups) > 0 {
+	if groups := report.GroupsOf(x.Warnings); len(groups) > 0 {
 		head := count(len(groups), "new warning")
 		if len(groups) > 1 {
 			head += " (go test -v shows all in full), of which the most serious is"
@@ -102,15 +102,15 @@ func (x *executor) strictText(f verdict.Facts) string {
 
 // complain reports the shortfalls of a search that has done its least work, and fails a test that tests nothing.
 func (x *executor) complain(shortfalls []verdict.Shortfall) {
-	t, s := x.t, x.search
+	t, s := x.t, x.Search
 	t.Helper()
 	if t.Failed() || x.found {
 		return
 	}
-	complaints := x.complaints(t)
+	complaints := x.Complaints(t)
 	if _, ended := s.BudgetEnded(); ended {
 		testcache.Avoid()
-		x.leaveOut(t, "timeout", "go test's -timeout stopped the test after "+count(x.passes, "run")+"; raise -timeout to run the rest")
+		x.leaveOut(t, "timeout", "go test's -timeout stopped the test after "+count(x.Passes, "run")+"; raise -timeout to run the rest")
 	}
 	if s.Deselected > 0 && x.selected == 0 {
 		none := verdict.Shortfall{Text: "-run and -skip select none of the runs"} // no entry accepts it; the pattern may be for another test
@@ -122,17 +122,17 @@ func (x *executor) complain(shortfalls []verdict.Shortfall) {
 			complaints = append(complaints, verdict.Shortfall{Text: e.Coverage.Gap() + ": start a service, and send records for several seconds, as with SendEvery"})
 		}
 	}
-	if x.skipped > x.passes {
-		x.leaveOut(t, "skipped runs", "the test skipped "+count(x.skipped, "run"))
+	if x.Skipped > x.Passes {
+		x.leaveOut(t, "skipped runs", "the test skipped "+count(x.Skipped, "run"))
 	}
-	if n := x.weak.unchecked; 2*n > x.passes {
+	if n := x.weak.unchecked; 2*n > x.Passes {
 		x.leaveOut(t, "unchecked runs", fmt.Sprintf("not checked: %d of %s, in which a random crash overlapped another one; "+
-			"remove the test's own crashes, or use simtest.NoFaults", n, count(x.passes, "run")))
+			"remove the test's own crashes, or use simtest.NoFaults", n, count(x.Passes, "run")))
 	}
 	for _, shortfall := range shortfalls {
 		x.leaveOut(t, shortfall.Subject, shortfall.Text)
 	}
-	if i := slices.IndexFunc(complaints, func(c verdict.Shortfall) bool { return x.cfg.wants(c.Text) }); i >= 0 {
+	if i := slices.IndexFunc(complaints, func(c verdict.Shortfall) bool { return x.Config.Wants(c.Text) }); i >= 0 {
 		t.Log("the wanted failure: ", escape.Text(complaints[i].Text))
 		x.found = true
 		return
@@ -150,20 +150,20 @@ func (x *executor) runWithoutFaults() {
 		_, certain := r.account.StatedShortfall(x.Name)
 		return x.Kind != ofFault && !certain && !r.account.Of(x.Name).Shown(0)
 	})
-	if !isOpen || r.drawn != nil {
+	if !isOpen || r.Case != nil {
 		return
 	}
-	in := r.inputOf(r.firstSeed).withRound("", nil)
+	in := r.InputOf(r.firstSeed).withRound("", nil)
 	o := r.once(x.t, in.attempt)
-	if o.key() != "" {
-		x.failed(x.judged(in.planned(), &ran{in: in, outcome: o}))
+	if o.Key() != "" {
+		x.failed(x.Judged(in.Planned(), &ran{In: in, outcome: o}))
 		return
 	}
-	r.passed(x.t, in.attempt, &o)
+	r.Passed(x.t, in.attempt, &o)
 }
 
-// complaints says why runs without a failure are no pass. What faults or chance may explain is a shortfall.
-func (r *runner) complaints(t testing.TB) (list []verdict.Shortfall) {
+// Complaints says why runs without a failure are no pass. What faults or chance may explain is a shortfall.
+func (r *runner) Complaints(t testing.TB) (list []verdict.Shortfall) {
 	t.Helper()
 	add := func(subject, text string, certain bool) {
 		t.Helper()
@@ -174,34 +174,34 @@ func (r *runner) complaints(t testing.TB) (list []verdict.Shortfall) {
 		}
 	}
 	for _, x := range r.claims {
-		p, name := r.account.Of(x.Name), r.withoutLines(x.Name.String())
+		p, name := r.account.Of(x.Name), r.WithoutLines(x.Name.String())
 		text, certain := r.account.StatedShortfall(x.Name)
 		switch n := p.Records; {
-		case x.Kind == ofFault && r.cfg.live && !p.Shown(0):
+		case x.Kind == ofFault && r.Config.Live && !p.Shown(0):
 			add("fault "+name, text, false)
-		case x.Kind == ofFault && (r.cfg.live || !certain || r.seeds.Single):
-		case x.Kind == ofFault && r.cfg.Faults != noFaults && r.passes < coverage.EnoughRounds: // its trigger may need a random fault
+		case x.Kind == ofFault && (r.Config.Live || !certain || r.Seeds.Single):
+		case x.Kind == ofFault && r.Config.Faults != noFaults && r.Passes < coverage.EnoughRounds: // its trigger may need a random fault
 		case text == "" && n.Unreadable > 2*n.Checked:
 			add("ids of "+name, fmt.Sprintf("%q checked only %d of %d records, because the others have no unique id", x.Name, n.Checked, n.Checked+n.Unreadable), false)
-		case r.drawn != nil: // rapid has no run without faults on demand, and one case may have drawn no work
-			add("checks of "+name, text, r.passes > 1 && (certain || p.Rounds[x.Status] == r.passes && !x.Status.Held()))
+		case r.Case != nil: // rapid has no run without faults on demand, and one case may have drawn no work
+			add("checks of "+name, text, r.Passes > 1 && (certain || p.Rounds[x.Status] == r.Passes && !x.Status.Held()))
 		default:
 			add("checks of "+name, text, certain)
 		}
 	}
-	meantForClients := r.hasTargets && r.cfg.Faults.hitsServices() || r.cfg.Faults.sparesBrokers()
-	if meantForClients && r.passes >= coverage.EnoughRounds && len(r.occurred.of(ofClients)) == 0 {
+	meantForClients := r.hasTargets && r.Config.Faults.HitsServices() || r.Config.Faults.SparesBrokers()
+	if meantForClients && r.Passes >= coverage.EnoughRounds && len(r.occurred.Of(ofClients)) == 0 {
 		add("faults of clients", fmt.Sprintf("no fault hit a client in %d runs, so Config.Faults was not tested: "+
-			"start a Service and send it records before Calm, or use simtest.Brokers", r.passes), !r.cfg.live && r.drawn == nil) // only their faults wait for work
-	} else if r.cfg.Faults != noFaults && r.passes >= coverage.EnoughRounds && len(r.occurred) == 0 && !r.cfg.Idle {
+			"start a Service and send it records before Calm, or use simtest.Brokers", r.Passes), !r.Config.Live && r.Case == nil) // only their faults wait for work
+	} else if r.Config.Faults != noFaults && r.Passes >= coverage.EnoughRounds && len(r.occurred) == 0 && !r.Config.Idle {
 		add("faults", fmt.Sprintf("no fault occurred in %d runs, so Config.Faults was not tested: "+
-			"send records for several seconds before Calm, as with SendEvery", r.passes), r.drawn == nil)
+			"send records for several seconds before Calm, as with SendEvery", r.Passes), r.Case == nil)
 	}
-	if risks := r.durability.risks; len(risks) > 0 && r.cfg.cluster().Mode == plan.Lossless {
+	if risks := r.Durability.Risks; len(risks) > 0 && r.Config.Cluster().Mode == plan.Lossless {
 		add("unsafe settings", "no acknowledged record was lost, but these settings allow it: "+listRisks(risks), false)
 	}
-	if n := len(r.incomplete); n > 0 {
-		add(weakRuntime, fmt.Sprintf("not checked: %d of %s, which only the deterministic runtime can finish:\n  %s", n, count(n+r.passes, "run"), strings.Join(r.incomplete, "\n  ")), n > r.passes)
+	if n := len(r.Incomplete); n > 0 {
+		add(weakRuntime, fmt.Sprintf("not checked: %d of %s, which only the deterministic runtime can finish:\n  %s", n, count(n+r.Passes, "run"), strings.Join(r.Incomplete, "\n  ")), n > r.Passes)
 	}
 	return list
 }

@@ -36,7 +36,7 @@ func TestRandomFaultsDoNotHideTheFaultFreeRun(t *testing.T) {
 		c.RunFor(time.Minute)
 		c.Calm()
 		c.mu.Lock()
-		n := len(c.log.script.tally)
+		n := len(c.log.Script.Tally)
 		c.mu.Unlock()
 		c.Check(n > 0, text)
 	}
@@ -97,10 +97,10 @@ func TestASkippedRunDoesNotExcuseTheOthers(t *testing.T) {
 	cancel(search.ErrBudget)
 	for left := range 2 { // seeds that the timeout keeps from running
 		e := &ending{TB: t}
-		x := newRunner(t.Name(), Config{Topics: orders}, func(*Cluster) {}).newExecutor(e)
-		x.skipped, x.search.Seeds = 1, search.Seeds{Count: left, Least: left, Draw: func(int) search.Attempt { return search.Attempt{} }}
-		x.search.Run(ctx)
-		x.conclude()
+		x := newRunner(t.Name(), Config{Topics: orders}, func(*Cluster) {}).NewExecutor(e)
+		x.Skipped, x.Search.Seeds = 1, search.Seeds{Count: left, Least: left, Draw: func(int) search.Attempt { return search.Attempt{} }}
+		x.Search.Run(ctx)
+		x.Conclude()
 		if e.failed != (left > 0) || e.skipped == e.failed {
 			t.Errorf("%d seeds left: failed %v, skipped %v", left, e.failed, e.skipped)
 		}

@@ -10,7 +10,7 @@ import (
 	"trial/clock"
 )
 
-func (c config) tinyDurations() []string {
+func (c config) TinyDurations() []string {
 	return tinyDurations("Config.", reflect.ValueOf(c), reflect.ValueOf(config{}))
 }
 

@@ -15,11 +15,11 @@ type loadedOnce func() (*plan.Engine, error)
 
 func (l loadedOnce) Load() (*plan.Engine, error) { return l() }
 
-// engine returns the engine of the config, or nil for Trial's own.
-func (c config) engine() (*plan.Engine, error) {
+// LoadEngine returns the engine of the config, or nil for Trial's own.
+func (c config) LoadEngine() (*plan.Engine, error) {
 	if c.Engine == nil {
 		return nil, nil
-	} else if c.live {
+	} else if c.Live {
 		return nil, errors.New("Config.Engine needs simtest.Run; simrun try --engine runs your own client beside another engine")
 	}
 	e, err := c.Engine.Load()
@@ -34,9 +34,9 @@ func (c config) engine() (*plan.Engine, error) {
 	return e, nil
 }
 
-// realBrokers reports whether the brokers are processes, whose runs take hundreds of times as long.
-func (c config) realBrokers() bool {
-	e, _ := c.engine() // the plan has the error
+// RealBrokers reports whether the brokers are processes, whose runs take hundreds of times as long.
+func (c config) RealBrokers() bool {
+	e, _ := c.LoadEngine() // the plan has the error
 	if e == nil {
 		return false
 	}
@@ -61,16 +61,16 @@ func (c config) fit(p *plan.Plan, e *plan.Engine) {
 	}
 }
 
-// adopt puts the plan of a file on the engine of the config, with all its faults. The name in a file loads nothing, because it
+// Adopt puts the plan of a file on the engine of the config, with all its faults. The name in a file loads nothing, because it
 // could be that of any program.
-func (c config) adopt(p *plan.Plan) error {
-	e, err := c.engine()
+func (c config) Adopt(p *plan.Plan) error {
+	e, err := c.LoadEngine()
 	switch {
 	case err != nil || e == nil && p.Engine == nil:
 		return err
 	case e == nil:
 		return fmt.Errorf("the plan is for the engine %s; set Config.Engine, or remove that line of the plan", p.Engine.Name)
-	case p.Engine != nil && (p.Engine.Name == e.Name || c.scenarios != nil): // a description may be in a temporary folder
+	case p.Engine != nil && (p.Engine.Name == e.Name || c.Scenarios != nil): // a description may be in a temporary folder
 		p.Engine = e
 	default:
 		all := slices.Clone(p.Faults)
@@ -80,9 +80,9 @@ func (c config) adopt(p *plan.Plan) error {
 	return validate(p)
 }
 
-func (c config) draw(seed uint64) (plan.Plan, error) {
-	o := scenario.Options{Scenario: c.scenarios[seed%uint64(len(c.scenarios))], Brokers: int32(c.Brokers), For: c.faultPhase(), Set: settings(c.Set)}
-	o.Engine, _ = c.engine() // it is loaded
+func (c config) Draw(seed uint64) (plan.Plan, error) {
+	o := scenario.Options{Scenario: c.Scenarios[seed%uint64(len(c.Scenarios))], Brokers: int32(c.Brokers), For: c.FaultPhase(), Set: settings(c.Set)}
+	o.Engine, _ = c.LoadEngine() // it is loaded
 	if c.Faults == unbounded {
 		o.Mode = plan.Unbounded
 	}
@@ -91,7 +91,7 @@ func (c config) draw(seed uint64) (plan.Plan, error) {
 
 // generate returns the plan of a seed in CheckEngine.
 func (c config) generate(seed uint64) (plan.Plan, error) {
-	p, err := c.draw(seed)
+	p, err := c.Draw(seed)
 	if err != nil || c.Plan == nil {
 		return p, err
 	}

@@ -12,37 +12,37 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// plan generates the plan of a seed.
-func (c config) plan(seed uint64) (cluster.Plan, error) {
-	if c.scenarios != nil {
+// PlanOf generates the plan of a seed.
+func (c config) PlanOf(seed uint64) (cluster.Plan, error) {
+	if c.Scenarios != nil {
 		return c.generate(seed)
 	}
-	return c.planWith(seed, c.drawServiceFaults)
+	return c.PlanWith(seed, c.DrawServiceFaults)
 }
 
-func (c config) drawServiceFaults(p *cluster.Plan) {
+func (c config) DrawServiceFaults(p *cluster.Plan) {
 	switch {
-	case !c.live: // they come last, so that SIM_SHRUNK can count the others as it does in a test without services
-		p.Faults = append(p.Faults, c.choices(p).Draw()...)
-	case c.Faults.sparesBrokers():
-		service.DrawInto(p, c.Faults.kind())
+	case !c.Live: // they come last, so that SIM_SHRUNK can count the others as it does in a test without services
+		p.Faults = append(p.Faults, c.Choices(p).Draw()...)
+	case c.Faults.SparesBrokers():
+		service.DrawInto(p, c.Faults.Kind())
 	}
 }
 
-// planWith generates the cluster of a seed with the faults of its scenario, which setFaults completes or replaces.
-func (c config) planWith(seed uint64, setFaults func(*cluster.Plan)) (cluster.Plan, error) {
-	p, _, err := c.build(seed, setFaults)
+// PlanWith generates the cluster of a seed with the faults of its scenario, which setFaults completes or replaces.
+func (c config) PlanWith(seed uint64, setFaults func(*cluster.Plan)) (cluster.Plan, error) {
+	p, _, err := c.Build(seed, setFaults)
 	return p, err
 }
 
-func (c config) build(seed uint64, setFaults func(*cluster.Plan)) (cluster.Plan, rounds.Differences, error) {
-	e, err := c.engine()
-	err = cmp.Or(c.check(), err)
+func (c config) Build(seed uint64, setFaults func(*cluster.Plan)) (cluster.Plan, rounds.Differences, error) {
+	e, err := c.LoadEngine()
+	err = cmp.Or(c.Check(), err)
 	if err != nil {
 		return cluster.Plan{}, nil, err
 	}
-	brokers := c.cluster()
-	if c.realBrokers() {
+	brokers := c.Cluster()
+	if c.RealBrokers() {
 		brokers.Engine = e // for fewer faults
 	}
 	brokers.Complete = func(p *cluster.Plan) error {
@@ -72,14 +72,14 @@ func (c config) build(seed uint64, setFaults func(*cluster.Plan)) (cluster.Plan,
 	return brokers.Build(seed)
 }
 
-func (c config) cluster() rounds.Cluster {
-	x := rounds.Cluster{Random: c.hasRandomConfigs(), Defaults: map[string]string{}}
+func (c config) Cluster() rounds.Cluster {
+	x := rounds.Cluster{Random: c.HasRandomConfigs(), Defaults: map[string]string{}}
 	x.Options = cluster.Options{
-		Brokers: int32(c.Brokers), For: c.faultPhase(), Mutant: c.Mutant, Set: settings(c.Set),
-		Services: c.live && c.Faults.kind() == service.AllFaults,
-		Topics:   xslices.Map(c.Topics, c.topic),
+		Brokers: int32(c.Brokers), For: c.FaultPhase(), Mutant: c.Mutant, Set: settings(c.Set),
+		Services: c.Live && c.Faults.Kind() == service.AllFaults,
+		Topics:   xslices.Map(c.Topics, c.TopicOf),
 	}
-	if c.Faults == noFaults || c.Faults.sparesBrokers() {
+	if c.Faults == noFaults || c.Faults.SparesBrokers() {
 		x.Scenario = "calm"
 	} else if c.Faults == unbounded {
 		x.Mode = cluster.Unbounded
@@ -89,7 +89,7 @@ func (c config) cluster() rounds.Cluster {
 	if c.hitsSimulatedClients() && !c.RandomConfigs {
 		x.Defaults["metadata.max.idle.interval.ms"] = "0" // no client sees these records, and most of such a run is a wait for a session
 	}
-	if !x.Random && !c.live {
+	if !x.Random && !c.Live {
 		x.Defaults["log.initial.task.delay.ms"] = "30000" // Kafka's default, which Trial's brokers shorten unless it is set
 	}
 	return x
@@ -109,29 +109,29 @@ func (c config) setRacks(p *plan.Plan) {
 	p.Nodes = nodes
 }
 
-// keepsDrawnFaults reports whether Config.Plan has left the faults of a plan as they were.
-func (c config) keepsDrawnFaults(p plan.Plan) bool {
+// KeepsDrawnFaults reports whether Config.Plan has left the faults of a plan as they were.
+func (c config) KeepsDrawnFaults(p plan.Plan) bool {
 	if c.Plan == nil {
 		return true
 	}
 	c.Plan = nil
-	drawn, _ := c.plan(p.Seed) // it has its faults even if only Config.Plan makes it valid
+	drawn, _ := c.PlanOf(p.Seed) // it has its faults even if only Config.Plan makes it valid
 	return drawn.Faults.String() == p.Faults.String()
 }
 
-// setsTCPTimeout reports whether Config.Plan has changed the timeout of the seed.
-func (c config) setsTCPTimeout(p plan.Plan) bool {
+// SetsTCPTimeout reports whether Config.Plan has changed the timeout of the seed.
+func (c config) SetsTCPTimeout(p plan.Plan) bool {
 	if c.Plan == nil {
 		return false
 	}
 	c.Plan = nil
-	drawn, _ := c.plan(p.Seed) // it has its timing profile even if only Config.Plan makes it valid
+	drawn, _ := c.PlanOf(p.Seed) // it has its timing profile even if only Config.Plan makes it valid
 	return drawn.Net.TCPTimeout != p.Net.TCPTimeout
 }
 
-// differences returns the settings of a plan that differ from Kafka's defaults, except for those that each run of the test has.
-func (c config) differences(p *plan.Plan) rounds.Differences {
-	usual := plan.Plan{Brokers: int32(c.Brokers), Settings: settings(c.cluster().Usual())}
+// Differences returns the settings of a plan that differ from Kafka's defaults, except for those that each run of the test has.
+func (c config) Differences(p *plan.Plan) rounds.Differences {
+	usual := plan.Plan{Brokers: int32(c.Brokers), Settings: settings(c.Cluster().Usual())}
 	usual.ServeShareGroups()
 	return slices.DeleteFunc(rounds.DifferencesOf(p), func(d rounds.Difference) bool { return d.Topic == "" && d.Value == usual.Setting(d.Key) })
 }

@@ -7,10 +7,10 @@ import (
 	"strings"
 )
 
-func (c config) expectsFailure() bool { return c.WantCode != "" || c.WantFailure != "" }
+func (c config) ExpectsFailure() bool { return c.WantCode != "" || c.WantFailure != "" }
 
-// expectation returns the name of the field that expects a failure, and what it expects, for messages.
-func (c config) expectation() (field, value string) {
+// Expectation returns the name of the field that expects a failure, and what it expects, for messages.
+func (c config) Expectation() (field, value string) {
 	switch {
 	case c.WantCode == "":
 		return "WantFailure", strconv.Quote(c.WantFailure)
@@ -20,13 +20,13 @@ func (c config) expectation() (field, value string) {
 	return "WantCode", fmt.Sprintf("%q and the text %q", c.WantCode, c.WantFailure)
 }
 
-// notFoundText says that no run had the failure which the test expects.
-func (c config) notFoundText() string {
-	field, value := c.expectation()
+// NotFoundText says that no run had the failure which the test expects.
+func (c config) NotFoundText() string {
+	field, value := c.Expectation()
 	return "Config." + field + ": no run failed with " + value
 }
 
-// wants reports whether a failure with this printed text and these codes is the one that the test expects.
-func (c config) wants(printed string, codes ...string) bool {
-	return c.expectsFailure() && (c.WantCode == "" || slices.Contains(codes, c.WantCode)) && strings.Contains(printed, c.WantFailure)
+// Wants reports whether a failure with this printed text and these codes is the one that the test expects.
+func (c config) Wants(printed string, codes ...string) bool {
+	return c.ExpectsFailure() && (c.WantCode == "" || slices.Contains(codes, c.WantCode)) && strings.Contains(printed, c.WantFailure)
 }

@@ -40,7 +40,7 @@ func (k *consumer) Poll(timeout time.Duration) []Record {
 	broken := k.fatalErr() != nil
 	k.beginPoll(timeout)
 	if c.noteStep(); c.thread != nil {
-		c.thread.replica.trail.inPoll = true
+		c.thread.replica.trail.InPoll = true
 	}
 	end := c.Now() + timeout
 	p := k.pollOnce(timeout, broken)

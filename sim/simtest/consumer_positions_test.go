@@ -91,8 +91,8 @@ func TestOnlyAGroupThatNeedsCommitsIsBehind(t *testing.T) {
 			return nil
 		})
 		warned := slices.ContainsFunc(o.Repaired.Outputs, func(w exits.Warning) bool { return w.Kind == exits.StuckCommit })
-		if o.key() != "" || warned != stuck {
-			t.Errorf("%s: failures %v, warnings %+v", name, o.fails, o.Repaired.Outputs)
+		if o.Key() != "" || warned != stuck {
+			t.Errorf("%s: failures %v, warnings %+v", name, o.Fails, o.Repaired.Outputs)
 		}
 	}
 }

@@ -54,14 +54,14 @@ func unlocked(f func()) {
 	<-done
 }
 
-// resume runs the coroutine until it suspends itself or ends. It returns false if that takes longer than the patience.
-func (co *coroutine) resume() bool {
+// Resume runs the coroutine until it suspends itself or ends. It returns false if that takes longer than the patience.
+func (co *coroutine) Resume() bool {
 	unlocked(func() { co.next() })
 	return co.turn.Load() >= 0
 }
 
-// suspend is called by the coroutine, and waits for its next turn.
-func (co *coroutine) suspend() {
+// Suspend is called by the coroutine, and waits for its next turn.
+func (co *coroutine) Suspend() {
 	co.advance()
 	unlocked(func() { co.yield(struct{}{}) })
 	co.advance()

@@ -16,11 +16,11 @@ func TestACoroutineEndsWithoutItsCaller(t *testing.T) {
 		turns := 0
 		co = newCoroutine(func() {
 			turns++
-			co.suspend()
+			co.Suspend()
 			turns++
 			runtime.Goexit()
 		}, time.Minute)
-		if !co.resume() || turns != 1 || !co.resume() || turns != 2 {
+		if !co.Resume() || turns != 1 || !co.Resume() || turns != 2 {
 			t.Errorf("locked to a thread: %v; %d turns", locked, turns)
 		}
 	}

@@ -151,12 +151,12 @@ func TestTransactionsAreSerializableAndAtomic(t *testing.T) {
 
 func TestAKeptFailureIsAimedAtALaterCall(t *testing.T) {
 	r, a, _ := try(t, oneBroker, ledgerTest("", keyFirst(0)))
-	must(t, a.applyShrunk("8.5s kill service 1 after call for 1s"))
-	says(t, r.repeat(a, ""), "was lost")
-	r.fn = steppedFunction(ledgerTest("", keyFirst(2)))
-	says(t, r.repeat(a, ""), "")
-	loses := func(in input) bool { return r.repeat(in.attempt, "").Broken != "" }
-	if !slices.ContainsFunc(r.aimAgain(input{attempt: a}, &ran{}), loses) {
+	must(t, a.ApplyShrunk("8.5s kill service 1 after call for 1s"))
+	says(t, r.Repeat(a, ""), "was lost")
+	r.Function = steppedFunction(ledgerTest("", keyFirst(2)))
+	says(t, r.Repeat(a, ""), "")
+	loses := func(in input) bool { return r.Repeat(in.attempt, "").Broken != "" }
+	if !slices.ContainsFunc(r.AimAgain(input{attempt: a}, &ran{}), loses) {
 		t.Error("no variant shows the mistake")
 	}
 }

@@ -21,8 +21,8 @@ func TestDurationsThatWereMeantAsMilliseconds(t *testing.T) {
 		c.Fatalf("the end")
 		return nil
 	})
-	if len(o.TinyDurations) != 4 || len(r.cfg.tinyDurations()) != 1 {
-		t.Errorf("of clients: %q, of the config: %q", o.TinyDurations, r.cfg.tinyDurations())
+	if len(o.TinyDurations) != 4 || len(r.Config.TinyDurations()) != 1 {
+		t.Errorf("of clients: %q, of the config: %q", o.TinyDurations, r.Config.TinyDurations())
 	}
 }
 
@@ -30,7 +30,7 @@ func TestATinyFaultPhaseDoesNotPanic(t *testing.T) {
 	for _, faults := range []Config{{Faults: Brokers}, {Faults: Budget}, {Faults: Unbounded}, {Faults: Everywhere}} {
 		cfg := Config{Topics: plainTopic, Faults: faults.Faults, FaultsFor: 30000}.ofRun()
 		for seed := range uint64(50) {
-			_, err := cfg.plan(seed)
+			_, err := cfg.PlanOf(seed)
 			must(t, err)
 		}
 	}

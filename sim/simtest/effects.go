@@ -262,7 +262,7 @@ func (e *Effects) await(of promise.Records, p promise.Kind, within, deadline tim
 		if earliest, isMissing := missing[id]; isMissing && at >= earliest {
 			delete(missing, id)
 		}
-		e.c.probe.reach(e.name, id)
+		e.c.probe.Reach(e.name, id)
 	}
 	seen, progress, short, open := 0, e.c.Now(), e.shortCounter(of, p), len(missing)
 	for {
@@ -331,7 +331,7 @@ func (e *Effects) waitEnds(p promise.Kind, of promise.Records, all []promise.Eff
 	_, end := wait.End(c.Now(), complete)
 	if c.Now() >= end && !complete {
 		if wait.GiveUp(c.Now()); isCut {
-			c.seen.CutShort = cmp.Or(c.seen.CutShort, len(c.log.script.calls))
+			c.seen.CutShort = cmp.Or(c.seen.CutShort, len(c.log.Script.Calls))
 		}
 	}
 	return end

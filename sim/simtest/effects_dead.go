@@ -20,8 +20,8 @@ type deadEffect struct {
 func (e *Effects) addLive(id string) {
 	b := e.c.live.b
 	x := promise.Effect{ID: id, At: e.c.Now(), Machine: b.Caller()}
-	e.c.probe.atEffect(x)
-	e.c.probe.reach(e.name, id)
+	e.c.probe.AtEffect(x)
+	e.c.probe.Reach(e.name, id)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if ended := b.CallerEnded(); ended > 0 {

@@ -21,11 +21,11 @@ import (
 func liveOutcome(t *testing.T, cfg Config, fn func(*LiveCluster)) (o outcome) {
 	t.Helper()
 	r := newRunner(t.Name(), cfg, fn)
-	p, err := r.cfg.plan(Seeds(t, 1)[0])
+	p, err := r.Config.PlanOf(Seeds(t, 1)[0])
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.fn.Play(t, r.test, attempt{plan: p}, hooks{Done: func(done outcome) { o = done }})
+	r.Function.Play(t, r.test, attempt{Plan: p}, hooks{Done: func(done outcome) { o = done }})
 	return o
 }
 
@@ -178,8 +178,8 @@ func TestACheckWithoutRecordsMentionsUndecodedFrames(t *testing.T) {
 
 func TestAckedNeedsATopic(t *testing.T) {
 	o := liveOutcome(t, Config{Topics: orders}, func(c *LiveCluster) { c.Acked("bills") })
-	if len(o.fails) == 0 || !strings.Contains(o.fails[0].Text, "there is no topic bills") {
-		t.Errorf("failures: %v", o.fails)
+	if len(o.Fails) == 0 || !strings.Contains(o.Fails[0].Text, "there is no topic bills") {
+		t.Errorf("failures: %v", o.Fails)
 	}
 }
 
@@ -198,8 +198,8 @@ func TestAckedJoinsAllProducers(t *testing.T) {
 		c.Check(all[0].Value == "simulated" && all[0].Producer() == "shop" && all[0].Key == "k", "%v", all[0])
 		c.Check(all[1].Value == "mine" && all[1].Producer() == "app" && all[1].Header("h") == "x" && all[1].Header("i") == "" && all[1].At <= c.Now(), "%v", all[1])
 	})
-	if o.key() != "" {
-		t.Error(o.fails)
+	if o.Key() != "" {
+		t.Error(o.Fails)
 	}
 }
 
@@ -215,8 +215,8 @@ func TestAnEffectThatTakesTimeNeedsItsContext(t *testing.T) {
 		err := charge(ctx, "order 2")
 		c.Check(err != nil && charges.Count("order 2") == 0, "a cancelled effect: %v, %d times", err, charges.Count("order 2"))
 	})
-	if o.key() != "" {
-		t.Error(o.fails)
+	if o.Key() != "" {
+		t.Error(o.Fails)
 	}
 }
 
@@ -325,7 +325,7 @@ func TestAnEffectOfAnAbortedTransaction(t *testing.T) {
 func says(t *testing.T, o outcome, want string) {
 	t.Helper()
 	got := ""
-	for _, f := range o.fails {
+	for _, f := range o.Fails {
 		got += f.String()
 	}
 	got = cmp.Or(got, shortfalls(o))
@@ -363,7 +363,7 @@ func TestWithinReadsPartitionsThatAreNewerThanItsTopicCall(t *testing.T) {
 		bills.Within(time.Minute, c.Acked("orders"))
 		return nil
 	})
-	if o.key() != "" {
-		t.Error(o.fails)
+	if o.Key() != "" {
+		t.Error(o.Fails)
 	}
 }

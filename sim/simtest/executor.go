@@ -27,8 +27,8 @@ import (
 // executor makes the runs of Run or of Live for one search, and reports each as a subtest.
 type executor struct {
 	*runner
-	ctx    context.Context
-	search *search.Search
+	Ctx    context.Context
+	Search *search.Search
 	t      testing.TB // the subtest of the run that is being reported, or else the test
 	root   testing.TB // the test
 
@@ -60,31 +60,31 @@ type executor struct {
 // warningRuns limits the shrinking of a warning, and of the further mistakes with Config.KeepGoing.
 const warningRuns = 20
 
-func (r *runner) newExecutor(t testing.TB) *executor {
+func (r *runner) NewExecutor(t testing.TB) *executor {
 	t.Helper()
-	x := &executor{runner: r, ctx: context.Background(), t: t, root: t}
-	p := search.Plan{Trial: r.trialName(), Mistakes: r.mistakes(t), Then: x.aimAfter, Jobs: 1, KeepGoing: r.cfg.KeepGoing && !r.cfg.expectsFailure()}
+	x := &executor{runner: r, Ctx: context.Background(), t: t, root: t}
+	p := search.Plan{Trial: r.TrialName(), Mistakes: r.mistakes(t), Then: x.AimAfter, Jobs: 1, KeepGoing: r.Config.KeepGoing && !r.Config.ExpectsFailure()}
 	if r.procs != nil && !selectsSubtests(t) {
 		p.Jobs = cap(slots)
-	} else if r.cfg.isParallel() && !selectsSubtests(t) {
+	} else if r.Config.IsParallel() && !selectsSubtests(t) {
 		p.Jobs = runtime.GOMAXPROCS(0)
 	}
 	if r.repeats() {
-		p.ShrinkRuns, p.Baseline = min(max(r.cfg.ShrinkRuns, 0), warningRuns), p.KeepGoing && gotest.KeepsArtifacts()
+		p.ShrinkRuns, p.Baseline = min(max(r.Config.ShrinkRuns, 0), warningRuns), p.KeepGoing && gotest.KeepsArtifacts()
 		p.OnlyEntries = p.Baseline
 	}
-	if r.cfg.realBrokers() { // go test does not see the files that their processes read
+	if r.Config.RealBrokers() { // go test does not see the files that their processes read
 		testcache.Avoid()
 	}
-	x.search = &search.Search{Plan: p, Executor: x, Observer: x}
+	x.Search = &search.Search{Plan: p, Executor: x, Observer: x}
 	return x
 }
 
 // ran is a run with its input.
 type ran struct {
-	in input
+	In input
 	outcome
-	differs string // from a second run, or ""
+	Differs string // from a second run, or ""
 }
 
 func ranOf(o *search.Outcome) *ran { return o.Run.(*ran) }
@@ -97,19 +97,19 @@ func (x *executor) Declare(calm *search.Outcome) (*service.Setting, *service.Map
 		return nil, nil
 	}
 	x.start, x.firstRead = clock.Duration(o.Survey.Healthy), clock.Duration(o.Survey.FirstRead)
-	s := service.SettingOf(&x.base.plan)
+	s := service.SettingOf(&x.base.Plan)
 	s.Executor, s.Kinds, s.MindsRepeats = catalog.Live, []string{service.AllFaults}, true // the test may have checks of its own
-	if kind := string(x.cfg.Faults); slices.Contains(service.FaultKinds, kind) {
+	if kind := string(x.Config.Faults); slices.Contains(service.FaultKinds, kind) {
 		s.Kinds = []string{kind}
 	}
 	s.Possible = func(f faults.Fault) bool {
-		if hasOwnFaults := o.script.count > 0; service.Stays(f) && hasOwnFaults { // Kafka need not survive both
+		if hasOwnFaults := o.Script.Count > 0; service.Stays(f) && hasOwnFaults { // Kafka need not survive both
 			return false
 		}
-		return catalog.Of(f.Action).Target != catalog.Permissions || !x.base.plan.Audited()
+		return catalog.Of(f.Action).Target != catalog.Permissions || !x.base.Plan.Audited()
 	}
 	x.allowWide(s, o)
-	x.search.HasDeadline = o.Survey.Timed
+	x.Search.HasDeadline = o.Survey.Timed
 	for _, v := range o.Survey.Services {
 		s.Machines = append(s.Machines, v.Machines...)
 	}
@@ -125,7 +125,7 @@ func (x *executor) Parse(seed uint64, faults string) (search.Attempt, error) {
 	if in.err != nil {
 		in.err = fmt.Errorf("cannot run a regression case; fix or remove its entry in %s: %w", baseline.FileName, in.err)
 	}
-	return in.planned(), in.err
+	return in.Planned(), in.err
 }
 
 // inputFor returns the input of an attempt. The times of a listed situation count from when the services work.
@@ -136,28 +136,28 @@ func (x *executor) inputFor(a search.Attempt) input {
 	} else if !isOwn {
 		in = x.base.withRound("", a.Schedule[0].Shifted(x.start))
 	} else if len(a.Schedule) > 0 {
-		in.round = a.Schedule[0]
+		in.Round = a.Schedule[0]
 	}
-	if !x.search.Replays { // see withWindow
+	if !x.Search.Replays { // see withWindow
 		in.Window = a.Window
 	}
-	in.pace = max(in.pace, x.base.pace)
+	in.Pace = max(in.Pace, x.base.Pace)
 	if in.want == "" { // a shrinker with a wanted key decides by itself
 		in.Hasty = a.Hasty && a.Purpose == search.Shrinking
 	}
 	if a.Situation != nil {
 		in.name, in.twice = a.Situation.Name, a.Situation.Name == x.first
 	}
-	if list := x.search.Mistakes; len(list.Accepted()) > 0 || a.Surveys {
-		in.Tolerance = &tolerance{list, x.search.Entry(baseline.Entry{Faults: in.shrunk()}, a), a.Surveys}
+	if list := x.Search.Mistakes; len(list.Accepted()) > 0 || a.Surveys {
+		in.Tolerance = &tolerance{Mistakes: list, Run: x.Search.Entry(baseline.Entry{Faults: in.Shrunk()}, a), Surveys: a.Surveys}
 	}
 	return in
 }
 
 // Run implements search.Executor.
 func (x *executor) Run(ctx context.Context, a search.Attempt) *search.Outcome {
-	run, begun := &ran{in: x.inputFor(a)}, time.Now()
-	if run.in.err != nil {
+	run, begun := &ran{In: x.inputFor(a)}, time.Now()
+	if run.In.err != nil {
 		return &search.Outcome{Attempt: a, Result: search.Fatal, Run: run}
 	}
 	isNeedless := func() bool { return errors.Is(context.Cause(ctx), context.Canceled) } // at the -timeout a run tells where it was
@@ -177,18 +177,18 @@ func (x *executor) Run(ctx context.Context, a search.Attempt) *search.Outcome {
 			run = next
 		}
 	}
-	run.in.RecordsSteps = false
-	if len(run.script.repeated) == 0 { // the plan alone gives the same run
-		run.in.repeatsFaults = false
+	run.In.RecordsSteps = false
+	if len(run.Script.Repeated) == 0 { // the plan alone gives the same run
+		run.In.RepeatsFaults = false
 	}
-	run.finding = a.Counts && !a.Surveys && x.isFinding(run.in.attempt, &run.outcome, func(control attempt) outcome {
-		control.stop = stop
+	run.Finding = a.Counts && !a.Surveys && x.IsFinding(run.In.attempt, &run.outcome, func(control attempt) outcome {
+		control.Stop = stop
 		return x.once(x.testOfRuns(), control)
 	})
 	if isNeedless() {
 		return &search.Outcome{Attempt: a, Run: run}
 	}
-	o, took, longest := x.judged(a, run), time.Since(begun), time.Duration(x.longest.Load())
+	o, took, longest := x.Judged(a, run), time.Since(begun), time.Duration(x.longest.Load())
 	if o.Result == search.Pass {
 		x.longest.Store(int64(max(longest, took)))
 	}
@@ -199,66 +199,66 @@ func (x *executor) Run(ctx context.Context, a search.Attempt) *search.Outcome {
 
 // execute runs an input and sets its outcome.
 func (x *executor) execute(a search.Attempt, run *ran, stop <-chan struct{}) {
-	own := run.in.attempt
-	own.stop = stop
+	own := run.In.attempt
+	own.Stop = stop
 	switch {
-	case x.cfg.live && x.procs == nil:
-		files := x.files(x.t, a.Seed, own.variables())
+	case x.Config.Live && x.procs == nil:
+		files := x.files(x.t, a.Seed, own.Variables())
 		files.Trace = "" // each run would leave one
-		run.outcome = x.traced(x.t, own, files)
+		run.outcome = x.Traced(x.t, own, files)
 		x.nameUnsimulated(x.t, own, &run.outcome)
 	case a.Counts && !a.Surveys:
-		x.runAndCompare(run, own)
-		if x.cfg.live || x.cfg.expectsFailure() || x.cfg.KeepGoing { // otherwise only the shrunk run needs its cause
-			run.outcome = x.explained(own, run.outcome, x.repeatWhole)
+		x.RunAndCompare(run, own)
+		if x.Config.Live || x.Config.ExpectsFailure() || x.Config.KeepGoing { // otherwise only the shrunk run needs its cause
+			run.outcome = x.Explained(own, run.outcome, x.RepeatWhole)
 		}
 	default:
-		run.outcome = x.repeat(own, run.in.want)
+		run.outcome = x.Repeat(own, run.In.want)
 	}
 }
 
-// runAndCompare runs an attempt. To check determinism, it reruns every failure and a sample of the passes, and compares the results.
+// RunAndCompare runs an attempt. To check determinism, it reruns every failure and a sample of the passes, and compares the results.
 // One of the two runs is screened, and in Run also hasty.
-func (x *executor) runAndCompare(run *ran, a attempt) {
+func (x *executor) RunAndCompare(run *ran, a attempt) {
 	first, second := a, a
-	first.Screened, second.Screened = !run.in.twice && x.mayScreen(), run.in.twice && x.mayScreen()
-	first.Hasty, second.Hasty = first.Screened && !x.cfg.live, second.Screened && !x.cfg.live
-	run.outcome = x.traced(nil, first, x.firstFiles(run.in))
-	if !x.cfg.live && run.key() != "" && run.CutShort == 0 { // nothing can interrupt the second run
-		defer gotest.PrintAtTimeout(x.root, run.printed(0).String(), x.replayLine(run.in))()
+	first.Screened, second.Screened = !run.In.twice && x.mayScreen(), run.In.twice && x.mayScreen()
+	first.Hasty, second.Hasty = first.Screened && !x.Config.Live, second.Screened && !x.Config.Live
+	run.outcome = x.Traced(nil, first, x.firstFiles(run.In))
+	if !x.Config.Live && run.Key() != "" && run.CutShort == 0 { // nothing can interrupt the second run
+		defer gotest.PrintAtTimeout(x.root, run.Printed(0).String(), x.replayLine(run.In))()
 	}
-	isSample := run.in.twice && !x.isSingle && run.result.Events < manyEvents
-	if x.needsAllRules(&run.outcome) || x.repeats() && (isSample || run.key() != "") && !run.endsTest() {
-		x.compare(run, x.repeat(second, ""), a)
+	isSample := run.In.twice && !x.isSingle && run.Result.Events < manyEvents
+	if x.needsAllRules(&run.outcome) || x.repeats() && (isSample || run.Key() != "") && !run.EndsTest() {
+		x.compare(run, x.Repeat(second, ""), a)
 	}
-	if run.differs == "" {
+	if run.Differs == "" {
 		x.nameUnsimulated(x.testOfRuns(), a, &run.outcome)
-	} else if run.key() != "" && len(run.outside) > 0 {
-		run.fails, run.differs = noVerdict(run.realServers()), ""
+	} else if run.Key() != "" && len(run.Outside) > 0 {
+		run.Fails, run.Differs = noVerdict(run.RealServers()), ""
 	}
 }
 
 // compare sets the outcome of a run from its first one and a second one. a is their attempt with all rules.
 func (x *executor) compare(run *ran, second outcome, a attempt) {
-	if run.Screened && second.key() != timedOut {
+	if run.Screened && second.Key() != timedOut {
 		run.outcome, second = second, run.outcome
 	}
-	if second.Screened && second.key() != timedOut && differ(&run.outcome, &second) != "" { // a rule may have ended only one of them
-		second = x.repeat(a, "")
+	if second.Screened && second.Key() != timedOut && differ(&run.outcome, &second) != "" { // a rule may have ended only one of them
+		second = x.Repeat(a, "")
 	}
-	if second.key() == noProcess {
+	if second.Key() == noProcess {
 		run.outcome = second
-	} else if second.key() != timedOut { // the first run has its result
-		run.differs = differ(&run.outcome, &second)
+	} else if second.Key() != timedOut { // the first run has its result
+		run.Differs = differ(&run.outcome, &second)
 	}
-	if run.differs != "" && run.key() == "" {
+	if run.Differs != "" && run.Key() == "" {
 		run.outcome = second
 	}
 }
 
 // testOfRuns returns the subtest of a run, or the test if there are several jobs, because the subtest may then change meanwhile.
 func (x *executor) testOfRuns() testing.TB {
-	if x.search.Jobs == 1 {
+	if x.Search.Jobs == 1 {
 		return x.t
 	}
 	return x.root
@@ -269,32 +269,32 @@ func (x *executor) firstFiles(in input) (files artifacts) {
 	if x.procs == nil || !gotest.KeepsArtifacts() {
 		return files
 	}
-	name := filepath.Join(x.procs.dir, fmt.Sprint(gotest.Hash(in.String())))
+	name := filepath.Join(x.procs.Dir, fmt.Sprint(gotest.Hash(in.String())))
 	files.Trace = name + ".trace"
-	if !x.procs.deterministic() { // otherwise a failed run is repeated for its timeline
-		files.Page, files.Title, files.Replay = name+".html", x.name+"/"+in.name, x.replayLine(in)
+	if !x.procs.Deterministic() { // otherwise a failed run is repeated for its timeline
+		files.Page, files.Title, files.Replay = name+".html", x.Name+"/"+in.name, x.replayLine(in)
 	}
 	return files
 }
 
-// judged returns a run as the search needs it.
-func (x *executor) judged(a search.Attempt, run *ran) *search.Outcome {
-	planned, key := len(run.in.round)+len(run.in.plan.Faults), run.key()
-	o := &search.Outcome{Attempt: a, Result: search.Pass, Run: run, Rounds: min(planned+len(run.struck()), 1), Faults: run.in.shrunk(),
-		Virtual: time.Duration(run.result.Virtual), Met: run.Met, Killed: run.Killed, Windows: x.windowsOf(a, run), Unchecked: run.unchecked(), Seen: &service.Map{},
-		Exits: run.Repaired.Exits, Overdue: run.Repaired.Overdue, Standstill: run.Repaired.Standstill, AsPlanned: planned == 0 || len(run.struck()) > 0}
+// Judged returns a run as the search needs it.
+func (x *executor) Judged(a search.Attempt, run *ran) *search.Outcome {
+	planned, key := len(run.In.Round)+len(run.In.Plan.Faults), run.Key()
+	o := &search.Outcome{Attempt: a, Result: search.Pass, Run: run, Rounds: min(planned+len(run.Struck()), 1), Faults: run.In.Shrunk(),
+		Virtual: time.Duration(run.Result.Virtual), Met: run.Met, Killed: run.Killed, Windows: x.windowsOf(a, run), Unchecked: run.WhyUnchecked(), Seen: &service.Map{},
+		Exits: run.Repaired.Exits, Overdue: run.Repaired.Overdue, Standstill: run.Repaired.Standstill, AsPlanned: planned == 0 || len(run.Struck()) > 0}
 	o.DependsOnTCP, o.Warnings = run.DependsOnTCP, run.Repaired.Outputs
 	if s := run.Survey; s != nil && a.Situation != nil {
 		o.Seen.Services, o.Seen.Outlasted, o.Missed, o.AsPlanned, o.Misplaced = s.Services, s.Outlasted, s.Missed, !s.Deviates, len(s.Misplaced) > 0
-	} else if run.in.isCase || !o.AsPlanned {
-		why := run.missed()
+	} else if run.In.isCase || !o.AsPlanned {
+		why := run.Missed()
 		if o.AsPlanned = why == ""; !o.AsPlanned {
 			o.Missed = why + "; correct it or delete it"
 		}
 	}
 	// Two runs of one seed that differ end the test, with one exception: a pass in the second build only becomes INCOMPLETE. Its author
 	// has run plain go test, and has not asked for runs that repeat.
-	switch isUnsteady := run.differs != "" && (key != "" || !x.procs.isTwin()); {
+	switch isUnsteady := run.Differs != "" && (key != "" || !x.procs.IsTwin()); {
 	case key == timedOut:
 		o.Result = search.Interrupted
 	case isUnsteady, key == cClient, key == unsimulated, key == noProcess:
@@ -303,18 +303,18 @@ func (x *executor) judged(a search.Attempt, run *ran) *search.Outcome {
 		o.Result, o.Missed, o.AsPlanned = search.Skipped, "its run was skipped", false
 	case key != "":
 		all := x.mistakesOf(run)
-		o.Result, o.Virtual = search.Fail, max(o.Virtual, time.Duration(run.fails[0].At)) // the run can end without a result
-		o.Failure = search.Failure{Key: key, Mistake: all[0], Further: all[1:], MayHideOthers: run.Broken != "", Unavoidable: run.finding}
+		o.Result, o.Virtual = search.Fail, max(o.Virtual, time.Duration(run.Fails[0].At)) // the run can end without a result
+		o.Failure = search.Failure{Key: key, Mistake: all[0], Further: all[1:], MayHideOthers: run.Broken != "", Unavoidable: run.Finding}
 	}
-	if run.endsTest() { // it takes much real time in little virtual time
-		o.Virtual = x.cfg.ShrinkTime / 8
+	if run.EndsTest() { // it takes much real time in little virtual time
+		o.Virtual = x.Config.ShrinkTime / 8
 	}
 	return o
 }
 
 // adoptPace gives the pace to all further runs.
 func (x *executor) adoptPace(p service.Pace) {
-	x.base.pace = time.Duration(p.Effects)
+	x.base.Pace = time.Duration(p.Effects)
 	x.later(func() {
 		x.t.Helper()
 		for _, text := range p.Notes() {
@@ -338,13 +338,13 @@ func (x *executor) windowsOf(a search.Attempt, run *ran) service.Windows {
 // withWindow gives a replay the window of its sudden kill. Only the run without that kill shows that the work went on after the
 // commit. The search does not get the window, because an accepted mistake would then cover more than its listed situations.
 func (x *executor) withWindow(in input) input {
-	kill := service.Schedule{in.round}.Sudden()
+	kill := service.Schedule{in.Round}.Sudden()
 	if kill == nil || x.procs == nil || !x.repeats() { // a debugger must see only the run that fails
 		return in
 	}
 	plain := in
-	plain.round = in.round.Announced()
-	windows := x.Run(x.ctx, plain.planned()).Windows.Longest
+	plain.Round = in.Round.Announced()
+	windows := x.Run(x.Ctx, plain.Planned()).Windows.Longest
 	in.Window = xslices.Find(windows, func(w *service.Window) bool { return service.WithTime(w.Kill) == service.WithTime(*kill) })
 	return in
 }
@@ -352,11 +352,11 @@ func (x *executor) withWindow(in input) input {
 // allowWide says which numbers the test has left open. Its own faults and a changed plan are meant for the usual cluster.
 // Only a process of its own keeps a run that relies on these numbers from failing the test.
 func (x *executor) allowWide(s *service.Setting, calm *ran) {
-	c := x.cfg
-	if x.procs == nil || c.Plan != nil || c.RandomConfigs || calm.script.count > 0 {
+	c := x.Config
+	if x.procs == nil || c.Plan != nil || c.RandomConfigs || calm.Script.Count > 0 {
 		return
 	}
-	s.MayAddBrokers = c.openBrokers
+	s.MayAddBrokers = c.OpenBrokers
 	s.MayAddPartitions = c.Set["num.partitions"] == "" && !slices.ContainsFunc(c.Topics, func(t topicConfig) bool { return t.Partitions > 0 })
 }
 
@@ -367,9 +367,9 @@ func (x *executor) Overtime(_ context.Context, a search.Attempt, index int, stop
 		return nil
 	}
 	in := x.inputFor(a)
-	in.Spared = &sparedStop{index, stop.Idle}
-	o := x.repeat(in.attempt, "")
-	if o.Repaired.Hanging != nil && o.starts > 1 && x.procs.deterministic() {
+	in.Spared = &sparedStop{Index: index, Idle: stop.Idle}
+	o := x.Repeat(in.attempt, "")
+	if o.Repaired.Hanging != nil && o.Starts > 1 && x.procs.Deterministic() {
 		x.blameVariablesForStop(in.attempt, stop, o.Repaired.Hanging)
 	}
 	return o.Repaired.Hanging

@@ -31,7 +31,7 @@ func (c *Cluster) FailNow() {
 func (c *Cluster) Failed() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return len(c.log.fails) > 0
+	return len(c.log.Fails) > 0
 }
 
 // Helper does nothing. Assertion libraries call it. The reported position is always the
@@ -62,7 +62,7 @@ func (c *Cluster) line(format string, args ...any) {
 
 func (c *Cluster) fail(where, format string, args ...any) {
 	c.noteAssertion(where)
-	c.failed(failure{where, c.now(), where + ": " + fmt.Sprintf(format, args...)})
+	c.failed(failure{Key: where, At: c.now(), Text: where + ": " + fmt.Sprintf(format, args...)})
 }
 
 func (c *Cluster) failed(f failure) {
@@ -72,8 +72,8 @@ func (c *Cluster) failed(f failure) {
 
 // failIfOver fails the test itself if the run already has its outcome, which nothing can change any more.
 func (c *Cluster) failIfOver(text string) {
-	if c.over.Load() && c.test.tb != nil && !c.test.tb.Failed() {
-		c.test.tb.Errorf("%s\n  its run had already ended, as in t.Cleanup. Check inside the test function, or in a deferred call", escape.Text(text))
+	if c.over.Load() && c.test.TB != nil && !c.test.TB.Failed() {
+		c.test.TB.Errorf("%s\n  its run had already ended, as in t.Cleanup. Check inside the test function, or in a deferred call", escape.Text(text))
 	}
 }
 
@@ -88,7 +88,7 @@ func (c *Cluster) misuse(format string, args ...any) {
 }
 
 func (c *Cluster) misusedAt(where, text string) {
-	c.failed(failure{misuseKey + where, c.now(), where + ": " + text})
+	c.failed(failure{Key: misuseKey + where, At: c.now(), Text: where + ": " + text})
 }
 
 // stop ends the goroutine of the function. Its deferred calls run.

@@ -112,10 +112,10 @@ type brief struct {
 
 // ownMistake returns that of a failure that is no broken promise. It has only its place in the test.
 func ownMistake(place string, faults tally) baseline.Entry {
-	return baseline.Entry{Kind: promise.NotWorking, Subject: place, Harm: identity.NoHarmShown.Name(), Needs: faults.families()}
+	return baseline.Entry{Kind: promise.NotWorking, Subject: place, Harm: identity.NoHarmShown.Name(), Needs: faults.Families()}
 }
 
 // failedWith returns the outcome of a run that has nothing but a failure.
 func failedWith(key string, at clock.Instant, text string) outcome {
-	return outcome{journal: journal{fails: []failure{{key, at, text}}}}
+	return outcome{journal: journal{Fails: []failure{{key, at, text}}}}
 }

@@ -44,12 +44,12 @@ const burstGap = 10 * clock.Second
 
 // followWork starts to watch the clients, if the faults of the attempt repeat.
 func (c *Cluster) followWork(a attempt) {
-	if !a.repeatsFaults {
+	if !a.RepeatsFaults {
 		return
 	}
-	x := &faultPhases{c: c, length: a.plan.For, pauses: engine.NewStream(a.plan.Seed, "simtest/fault-phases"),
+	x := &faultPhases{c: c, length: a.Plan.For, pauses: engine.NewStream(a.Plan.Seed, "simtest/fault-phases"),
 		consumers: map[int32]bool{}, services: map[int32]string{}, next: map[topicUse]map[int32]int64{}}
-	x.faults = xslices.Filter(a.plan.Faults, func(f faults.Fault) bool { return !f.Anchored() && f.At < clock.Instant(x.length) })
+	x.faults = xslices.Filter(a.Plan.Faults, func(f faults.Fault) bool { return !f.Anchored() && f.At < clock.Instant(x.length) })
 	x.begin(0)
 	x.watch(run.ClusterOf(c.stage).History)
 	if c.live != nil { // only the tap sees real clients

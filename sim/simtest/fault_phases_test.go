@@ -35,10 +35,10 @@ func TestBrokerFaultsFollowTheWork(t *testing.T) {
 				sendFor(c, shop, "unsafe", 20*time.Second)
 			})
 			failed := ranOf(found)
-			replay := x.inputOf(failed.in.plan.Seed).attempt
-			must(t, replay.applyShrunk(failed.in.shrunk()))
-			if again := x.repeat(replay, ""); failed.key() != losslessKey || differ(&failed.outcome, &again) != "" {
-				t.Fatalf("failures %v, in the replay %v", failed.fails, again.fails)
+			replay := x.InputOf(failed.In.Plan.Seed).attempt
+			must(t, replay.ApplyShrunk(failed.In.Shrunk()))
+			if again := x.Repeat(replay, ""); failed.Key() != losslessKey || differ(&failed.outcome, &again) != "" {
+				t.Fatalf("failures %v, in the replay %v", failed.Fails, again.Fails)
 			}
 		})
 	}
@@ -50,12 +50,12 @@ func TestShrinkingKeepsOnlyTheRepetitionThatFails(t *testing.T) {
 		c.Producer("shop").Send("orders", "", "")
 		c.RunFor(4 * time.Second)
 		c.Check(len(c.ISR("orders", 0)) == 3, "a broker is missing")
-	}).newExecutor(t)
-	in := x.inputOf(1)
-	must(t, in.applyShrunk(repeatLine+"; 5s stop n1 for 5s"))
-	small, _, _ := x.shrink(x.Run(x.ctx, in.planned()), x.repeatWhole)
-	if list := small.plan.Faults; small.repeatsFaults || len(list) != 1 || time.Duration(list[0].At) < time.Minute {
-		t.Errorf("shrunk to %s", small.shrunk())
+	}).NewExecutor(t)
+	in := x.InputOf(1)
+	must(t, in.ApplyShrunk(repeatLine+"; 5s stop n1 for 5s"))
+	small, _, _ := x.Shrink(x.Run(x.Ctx, in.Planned()), x.RepeatWhole)
+	if list := small.Plan.Faults; small.RepeatsFaults || len(list) != 1 || time.Duration(list[0].At) < time.Minute {
+		t.Errorf("shrunk to %s", small.Shrunk())
 	}
 }
 
@@ -66,7 +66,7 @@ func sendLate(c *Cluster) {
 }
 
 func hasLateFault(o outcome, action string) bool {
-	return slices.ContainsFunc(o.script.story, func(f promise.Fault) bool {
+	return slices.ContainsFunc(o.Script.Story, func(f promise.Fault) bool {
 		return f.Own == 0 && time.Duration(f.At) > 2*time.Minute && strings.HasPrefix(f.Text, action)
 	})
 }
@@ -83,17 +83,17 @@ func TestWhichFaultsKeepTheirTimes(t *testing.T) {
 		"other Plan fields": {cfg: Config{Plan: func(p *plan.Plan) { p.Buggify = false }}, repeats: true},
 		"FaultsFor":         {cfg: Config{FaultsFor: 30 * time.Second}},
 		"written faults":    {cfg: Config{Plan: func(p *plan.Plan) { p.Faults = faults.Schedule{stop} }}},
-		"a replay":          {change: func(a *attempt) { must(t, a.applyShrunk(service.WithTime(stop))) }},
-		"a stored plan":     {change: func(a *attempt) { *a, _ = parsePlan(a.plan.String()) }},
+		"a replay":          {change: func(a *attempt) { must(t, a.ApplyShrunk(service.WithTime(stop))) }},
+		"a stored plan":     {change: func(a *attempt) { *a, _ = parsePlan(a.Plan.String()) }},
 	} {
 		row.cfg.Topics, row.cfg.Faults = orders, Everywhere
 		r := newRunner(t.Name(), row.cfg, sendLate)
-		a := r.inputOf(1).attempt
+		a := r.InputOf(1).attempt
 		if row.change != nil {
 			row.change(&a)
 		}
-		if o := r.repeat(a, ""); hasLateFault(o, "") != row.repeats {
-			t.Errorf("%s: faults %v", name, o.script.story)
+		if o := r.Repeat(a, ""); hasLateFault(o, "") != row.repeats {
+			t.Errorf("%s: faults %v", name, o.Script.Story)
 		}
 	}
 }
@@ -119,10 +119,10 @@ func TestFaultsFollowLateConsumersSteadyInputAndBursts(t *testing.T) {
 		},
 	} {
 		r := newRunner(t.Name(), Config{Topics: orders, Faults: Everywhere}, fn)
-		a := r.inputOf(1).attempt
-		must(t, a.applyShrunk(repeatLine+"; "+fault))
-		if o := r.repeat(a, ""); !hasLateFault(o, "stop") {
-			t.Errorf("%s: faults %v", fault, o.script.story)
+		a := r.InputOf(1).attempt
+		must(t, a.ApplyShrunk(repeatLine+"; "+fault))
+		if o := r.Repeat(a, ""); !hasLateFault(o, "stop") {
+			t.Errorf("%s: faults %v", fault, o.Script.Story)
 		}
 	}
 }
@@ -135,12 +135,12 @@ func TestFaultsFollowARealClient(t *testing.T) {
 		shop.ProduceSync(c.Context(), &kgo.Record{Topic: "orders"})
 		time.Sleep(10 * time.Second)
 	})
-	a := r.inputOf(1).attempt
-	must(t, a.applyShrunk(repeatLine+"; 5s stop n1 for 1s"))
+	a := r.InputOf(1).attempt
+	must(t, a.ApplyShrunk(repeatLine+"; 5s stop n1 for 1s"))
 	var o outcome
-	r.fn.Play(t, r.test, a, hooks{Done: func(done outcome) { o = done }})
+	r.Function.Play(t, r.test, a, hooks{Done: func(done outcome) { o = done }})
 	if !hasLateFault(o, "stop") {
-		t.Errorf("faults %v, failures %v", o.script.story, o.fails)
+		t.Errorf("faults %v, failures %v", o.Script.Story, o.Fails)
 	}
 }
 
@@ -153,9 +153,9 @@ func TestFaultsForConfinesTheFaultsOfServices(t *testing.T) {
 		})
 		c.RunFor(5 * time.Minute)
 	})
-	in := r.inputOf(1)
-	must(t, in.applyShrunk("1s kill service 1 before call for 1s"))
-	if o := r.repeat(in.attempt, ""); len(o.struck()) != 1 || hasLateFault(o, "kill") {
-		t.Errorf("faults: %v", o.struck())
+	in := r.InputOf(1)
+	must(t, in.ApplyShrunk("1s kill service 1 before call for 1s"))
+	if o := r.Repeat(in.attempt, ""); len(o.Struck()) != 1 || hasLateFault(o, "kill") {
+		t.Errorf("faults: %v", o.Struck())
 	}
 }

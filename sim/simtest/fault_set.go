@@ -22,46 +22,46 @@ const (
 )
 
 func (f faultSet) known() bool {
-	return f.hitsWorkers() || slices.Contains([]faultSet{noFaults, onlyBrokers, budget, faultSet(service.AllFaults), unbounded}, f)
+	return f.HitsWorkers() || slices.Contains([]faultSet{noFaults, onlyBrokers, budget, faultSet(service.AllFaults), unbounded}, f)
 }
 
-func (f faultSet) sparesBrokers() bool {
+func (f faultSet) SparesBrokers() bool {
 	return slices.Contains([]string{service.Deployments, service.Crashes, service.Network}, string(f))
 }
 
-func (f faultSet) hitsServices() bool { return f != noFaults && f != onlyBrokers }
+func (f faultSet) HitsServices() bool { return f != noFaults && f != onlyBrokers }
 
-// hitsWorkers reports whether the faults of services hit the group members and transactional producers of a test without services.
-func (f faultSet) hitsWorkers() bool { return f == everywhere || f.sparesBrokers() }
+// HitsWorkers reports whether the faults of services hit the group members and transactional producers of a test without services.
+func (f faultSet) HitsWorkers() bool { return f == everywhere || f.SparesBrokers() }
 
-// kind returns the word of package service, or "" without faults.
-func (f faultSet) kind() string {
-	if f.hitsServices() && !f.sparesBrokers() {
+// Kind returns the word of package service, or "" without faults.
+func (f faultSet) Kind() string {
+	if f.HitsServices() && !f.SparesBrokers() {
 		return service.AllFaults
 	}
 	return string(f)
 }
 
-// allows reports whether the random faults include one of service.FaultKinds.
-func (c config) allows(kind string) bool {
-	return c.Faults.kind() == service.AllFaults || c.Faults.kind() == kind
+// Allows reports whether the random faults include one of service.FaultKinds.
+func (c config) Allows(kind string) bool {
+	return c.Faults.Kind() == service.AllFaults || c.Faults.Kind() == kind
 }
 
-func (c config) mayKill() bool { return c.allows(service.Crashes) }
+func (c config) MayKill() bool { return c.Allows(service.Crashes) }
 
-func (c config) hitsSimulatedClients() bool { return c.Faults.hitsWorkers() && !c.live }
+func (c config) hitsSimulatedClients() bool { return c.Faults.HitsWorkers() && !c.Live }
 
-// drawsNoFaults reports whether a seed generates no faults, so that SIM_SEED alone repeats a run.
-func (c config) drawsNoFaults() bool {
-	return c.Faults == noFaults && !c.live && c.scenarios == nil
+// DrawsNoFaults reports whether a seed generates no faults, so that SIM_SEED alone repeats a run.
+func (c config) DrawsNoFaults() bool {
+	return c.Faults == noFaults && !c.Live && c.Scenarios == nil
 }
 
-// faultPhase returns FaultsFor. A plan counts whole milliseconds, so a shorter phase is rounded up.
-func (c config) faultPhase() clock.Duration {
+// FaultPhase returns FaultsFor. A plan counts whole milliseconds, so a shorter phase is rounded up.
+func (c config) FaultPhase() clock.Duration {
 	if c.FaultsFor > 0 && c.FaultsFor < time.Millisecond {
 		return clock.Millisecond
 	}
 	return clock.Duration(c.FaultsFor)
 }
 
-func (c config) choices(p *plan.Plan) service.Choices { return service.ChoicesOf(p, c.Faults.kind()) }
+func (c config) Choices(p *plan.Plan) service.Choices { return service.ChoicesOf(p, c.Faults.Kind()) }

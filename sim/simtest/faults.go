@@ -252,7 +252,7 @@ func (c *Cluster) strikeNow(action faults.Action, target string, do func(string)
 func (c *Cluster) strike(line string, do func() error) bool {
 	c.call("%s", line)
 	n := c.note(note{Kind: noteOwn})
-	if slices.Contains(c.attempt.skip, n) {
+	if slices.Contains(c.attempt.Skip, n) {
 		return false
 	}
 	took := c.took(c.inject(n, do))

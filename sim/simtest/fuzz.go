@@ -23,37 +23,37 @@ import (
 func fuzzTest(f *testing.F, of *test) {
 	f.Helper()
 	r := runnerOf(of)
-	if err := cmp.Or(r.inputOf(0).err, r.cfg.checkGuided("the fuzzer", "-fuzztime")); err != nil {
+	if err := cmp.Or(r.InputOf(0).err, r.Config.CheckGuided("the fuzzer", "-fuzztime")); err != nil {
 		f.Fatal(escape.Text(err.Error()))
 	}
-	if r.cfg.realBrokers() {
+	if r.Config.RealBrokers() {
 		f.Fatal("Config.Engine: the fuzzer gives a run ten seconds, which is too short for real brokers; use simtest.Run")
 	}
-	r.seeds = selectSeeds(f, r.cfg)
-	for i := range r.cfg.Seeds {
-		f.Add(r.seeds.Seed(i), []byte{})
+	r.Seeds = selectSeeds(f, r.Config)
+	for i := range r.Config.Seeds {
+		f.Add(r.Seeds.Seed(i), []byte{})
 	}
 	if runDir != "" {
 		f.Fuzz(func(t *testing.T, _ uint64, _ []byte) { serveParent(t, of) })
 		return
 	}
-	defer r.reportTo(f)()
+	defer r.ReportTo(f)()
 	defer lessgc.Borrow()()
 	r.prepare(f)
-	x, corpus := r.newExecutor(f), gotest.ReadCorpus(f)
+	x, corpus := r.NewExecutor(f), gotest.ReadCorpus(f)
 	startsWorkers := gotest.PrepareFuzzer(f)
 	if gotest.IsFuzzWorker() {
 		f.Fuzz((&fuzzWorker{executor: x, corpus: corpus, coverage: findCoverage()}).fuzz)
 		return
 	}
-	if startsWorkers && r.cfg.live {
+	if startsWorkers && r.Config.Live {
 		fmt.Fprintln(os.Stderr, "simtest: the fuzzer gets no coverage feedback from a *LiveCluster function. To try random faults without the instrumented build, "+
 			"call simtest.Live and run: SIM_SEED=random SIM_RUNS=10m go test -timeout 0")
 	}
 	f.Fuzz(x.fuzzInTest)
 	x.t = f
 	x.reportFound(f, corpus)
-	x.conclude()
+	x.Conclude()
 }
 
 // exactInput begins the bytes of a saved input that lists its faults, as SIM_SHRUNK does.
@@ -69,8 +69,8 @@ func (x *executor) decode(seed uint64, choices []byte, isStored bool) []input {
 
 // allowF lets the function report to the testing.F, the only test that it has. Inside a fuzz target that would panic.
 func (r *runner) allowF() {
-	if common := fieldOf(r.tb, "common"); common.IsValid() {
-		for _, owner := range []any{r.tb, common.Addr().Interface()} { // each has such a field
+	if common := fieldOf(r.TB, "common"); common.IsValid() {
+		for _, owner := range []any{r.TB, common.Addr().Interface()} { // each has such a field
 			*cmp.Or(property.Field[bool](owner, "inFuzzFn"), new(bool)) = false
 		}
 	}
@@ -86,7 +86,7 @@ func (x *executor) fuzzInTest(t *testing.T, seed uint64, choices []byte) {
 		x.tryKept()
 		x.inline = true
 	}
-	if x.search.HasEnded() || x.search.Replays {
+	if x.Search.HasEnded() || x.Search.Replays {
 		t.Skip("an earlier run ended the test")
 	}
 	x.tryChosen(x.decode(seed, choices, !strings.HasPrefix(path.Base(t.Name()), "seed#")))
@@ -132,23 +132,23 @@ func (w *fuzzWorker) fuzz(t *testing.T, seed uint64, choices []byte) {
 	w.allowF()
 	in, isOwn := w.next(seed, choices)
 	in.must(t)
-	in = w.inputFor(in.planned())
+	in = w.inputFor(in.Planned())
 	if w.procs != nil {
-		w.procs.deadline = time.Now().Add(fuzzerPatience)
+		w.procs.Deadline = time.Now().Add(fuzzerPatience)
 	}
 	quick := in.attempt
 	quick.Screened = !in.twice && w.mayScreen()
-	quick.Hasty = quick.Screened && !w.cfg.live
+	quick.Hasty = quick.Screened && !w.Config.Live
 	o := w.once(t, quick)
-	if o.Screened && (o.key() != "" || o.CutShort > 0) && !o.endsTest() { // the fuzzer may end before the next input
+	if o.Screened && (o.Key() != "" || o.CutShort > 0) && !o.EndsTest() { // the fuzzer may end before the next input
 		o = w.once(t, in.attempt)
 	}
-	leave := func(suffix string) { gotest.Leave(t, in.text(escape.Text(o.fails[0].Text)), suffix) }
-	switch key := o.key(); {
+	leave := func(suffix string) { gotest.Leave(t, in.Text(escape.Text(o.Fails[0].Text)), suffix) }
+	switch key := o.Key(); {
 	case key == clientLock || o.Skipped:
 	case key == timedOut:
 		leave(slowSuffix)
-	case w.isFinding(in.attempt, &o, func(control attempt) outcome { return w.once(t, control) }):
+	case w.IsFinding(in.attempt, &o, func(control attempt) outcome { return w.once(t, control) }):
 		leave(findingSuffix)
 	case key != "":
 		leave(gotest.PlanSuffix)
@@ -160,7 +160,7 @@ func (w *fuzzWorker) fuzz(t *testing.T, seed uint64, choices []byte) {
 		w.addPass(t, in, &o)
 	}
 	if isOwn {
-		w.coverage.Keep(o.pairs)
+		w.coverage.Keep(o.Pairs)
 	} else {
 		w.coverage.Clear()
 	}
@@ -172,12 +172,12 @@ func (w *fuzzWorker) addPass(t *testing.T, in input, o *outcome) {
 		w.aimer.addRepeat(in, o)
 		return
 	}
-	if next, ok := w.followUp(&ran{in: in, outcome: *o}); ok {
-		next.in.RecordsSteps = false
-		w.pending = append(w.pending, input{attempt: next.in.attempt})
+	if next, ok := w.followUp(&ran{In: in, outcome: *o}); ok {
+		next.In.RecordsSteps = false
+		w.pending = append(w.pending, input{attempt: next.In.attempt})
 	}
 	w.aimer.addSeed(in, o, max(share(in.index), 100))                  // the user has asked for a long search
-	if w.passed(t, in.attempt, o); w.passes == coverage.EnoughRounds { // a worker has no end
+	if w.Passed(t, in.attempt, o); w.Passes == coverage.EnoughRounds { // a worker has no end
 		w.t = t
 		w.decide()
 	}
@@ -200,7 +200,7 @@ func (x *executor) reportFound(f *testing.F, corpus gotest.Corpus) {
 		x.repeatLeft(f, name, len(failed) > 0)
 	}
 	if found := x.failure; found != nil && len(failed) > 0 { // a repeat may have failed in place of the input that the fuzzer has saved
-		corpus.ReplaceNew(f, found.in.plan.Seed, []byte(exactInput+found.in.shrunk()))
+		corpus.ReplaceNew(f, found.in.Plan.Seed, []byte(exactInput+found.in.Shrunk()))
 	}
 }
 
@@ -208,19 +208,19 @@ func (x *executor) reportFound(f *testing.F, corpus gotest.Corpus) {
 func (x *executor) repeatLeft(f *testing.F, name string, hasFailed bool) {
 	f.Helper()
 	r := x.runner
-	a, err := r.readStored(name)
+	a, err := r.ReadStored(name)
 	if err != nil {
 		f.Fatal(err)
 	}
-	in := x.inputFor(input{attempt: a}.planned())
+	in := x.inputFor(input{attempt: a}.Planned())
 	quick := in.attempt
-	quick.Hasty = hasFailed && !r.cfg.live // the worker has waited in full
+	quick.Hasty = hasFailed && !r.Config.Live // the worker has waited in full
 	o := r.once(f, quick)
 	r.nameUnsimulated(f, a, &o)
-	if r.isFinding(a, &o, func(control attempt) outcome { return r.once(f, control) }) {
-		x.tellFinding(f, x.judged(in.planned(), &ran{in: in, outcome: o}))
-	} else if o.key() != "" {
-		x.failed(x.judged(in.planned(), &ran{in: in, outcome: o}))
+	if r.IsFinding(a, &o, func(control attempt) outcome { return r.once(f, control) }) {
+		x.tellFinding(f, x.Judged(in.Planned(), &ran{In: in, outcome: o}))
+	} else if o.Key() != "" {
+		x.failed(x.Judged(in.Planned(), &ran{In: in, outcome: o}))
 	} else if hasFailed {
 		text, _ := os.ReadFile(name)
 		f.Errorf("cannot reproduce this failure:\n%s", escape.Text(string(text)))

@@ -20,7 +20,7 @@ import (
 func passes(t *testing.T, cfg Config, fn func(*Cluster)) outcome {
 	t.Helper()
 	_, _, o := try(t, cfg, func(c *Cluster) error { fn(c); return nil })
-	for _, f := range o.fails {
+	for _, f := range o.Fails {
 		t.Error(f)
 	}
 	return o
@@ -76,8 +76,8 @@ func TestANewGroupStartsAtTheEnd(t *testing.T) {
 		c.AwaitWithin(time.Minute, late.HasAllOf(shop))
 		return nil
 	})
-	if len(o.fails) == 0 || !strings.Contains(o.fails[0].Text, "10 are missing; late skipped the first records of orders-") || !strings.Contains(o.fails[0].Text, "auto.offset.reset is latest") {
-		t.Errorf("the failures are %v", o.fails)
+	if len(o.Fails) == 0 || !strings.Contains(o.Fails[0].Text, "10 are missing; late skipped the first records of orders-") || !strings.Contains(o.Fails[0].Text, "auto.offset.reset is latest") {
+		t.Errorf("the failures are %v", o.Fails)
 	}
 }
 
@@ -166,8 +166,8 @@ func TestWrongUseOfGroupsAndTransactions(t *testing.T) {
 		`Send of a: no transaction is open`: func(c *Cluster) { c.TransactionalProducer("a", "t").Send("orders", "", "v") },
 	} {
 		_, _, o := try(t, Config{Topics: orders, Idle: true}, func(c *Cluster) error { fn(c); return nil })
-		if len(o.fails) == 0 || !regexp.MustCompile(`^groups_test.go:\d+: .*`+want).MatchString(o.fails[0].Text) {
-			t.Errorf("the failures are %v, want %s", o.fails, want)
+		if len(o.Fails) == 0 || !regexp.MustCompile(`^groups_test.go:\d+: .*`+want).MatchString(o.Fails[0].Text) {
+			t.Errorf("the failures are %v, want %s", o.Fails, want)
 		}
 	}
 }

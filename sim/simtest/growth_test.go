@@ -30,8 +30,8 @@ func allocatedBy(t *testing.T, topics, partitions, consumers int) uint64 {
 		c.Await(ISRFull())
 	}))
 	runtime.ReadMemStats(&after)
-	if len(o.fails) > 0 {
-		t.Fatal(o.fails[0].Text)
+	if len(o.Fails) > 0 {
+		t.Fatal(o.Fails[0].Text)
 	}
 	return after.TotalAlloc - before.TotalAlloc
 }
@@ -53,8 +53,8 @@ func TestWorkIsLinearInPartitionsTopicsAndConsumers(t *testing.T) {
 func TestShrinkingIsLimitedWithManyPartitions(t *testing.T) {
 	for partitions, runs := range map[int]int{200: 100, 400: 50, 5000: 20} {
 		cfg := Config{Topics: []Topic{{Name: "orders", Partitions: partitions}}}.ofRun()
-		if cfg.ShrinkRuns != runs || cfg.minimizes != (partitions == 200) {
-			t.Errorf("%d partitions: %d runs, minimizes: %v", partitions, cfg.ShrinkRuns, cfg.minimizes)
+		if cfg.ShrinkRuns != runs || cfg.Minimizes != (partitions == 200) {
+			t.Errorf("%d partitions: %d runs, minimizes: %v", partitions, cfg.ShrinkRuns, cfg.Minimizes)
 		}
 	}
 }

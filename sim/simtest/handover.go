@@ -20,7 +20,7 @@ func (c *Cluster) handovers() (list []aim) {
 	inPlan := func(at clock.Instant) clock.Instant { return clock.Instant(clock.Ms(at.Sub(origin).Ms() + 1)) }
 	for _, hosted := range c.services {
 		s, ok := hosted.(*simulatedService)
-		if !ok || len(s.machines) < 2 || len(s.polls) == 0 || !c.steps.isCalm || !c.cfg.allows(service.Deployments) {
+		if !ok || len(s.machines) < 2 || len(s.polls) == 0 || !c.steps.IsCalm || !c.cfg.Allows(service.Deployments) {
 			continue
 		}
 		commits := 0
@@ -43,7 +43,7 @@ func (c *Cluster) handovers() (list []aim) {
 				faults.Fault{At: join.Add(clock.Second), Action: faults.Stop, Left: target, Request: worked, For: c.beyondSession(machine)}) // a static member doesn't leave
 		}
 		a := otherAim("handover "+s.name, 1, func(*engine.Stream) faults.Schedule { return stops })
-		a.isBasic = true
+		a.IsBasic = true
 		list = append(list, a)
 	}
 	return list

@@ -46,8 +46,8 @@ func TestOneSeedMovesAPartitionAwayAndBack(t *testing.T) {
 				c.Calm()
 			})
 			says(t, got.outcome, "stale cache")
-			if len(got.in.plan.Faults) != 2*(row.instances-1) {
-				t.Errorf("faults:\n%v", got.in.plan.Faults)
+			if len(got.In.Plan.Faults) != 2*(row.instances-1) {
+				t.Errorf("faults:\n%v", got.In.Plan.Faults)
 			}
 		})
 	}

@@ -69,8 +69,8 @@ func TestTheFaultFreePartOfALiveRunMustBeHealthy(t *testing.T) {
 				}
 				restless(c, row.after)
 			})
-			if got := o.Mistakes[o.key()]; (o.key() == "") != (row.want == "") || row.want != "" && got[0].Kind != row.want {
-				t.Errorf("want %q, got %v", row.want, o.fails)
+			if got := o.Mistakes[o.Key()]; (o.Key() == "") != (row.want == "") || row.want != "" && got[0].Kind != row.want {
+				t.Errorf("want %q, got %v", row.want, o.Fails)
 			}
 		})
 	}
@@ -97,8 +97,8 @@ func TestALiveServiceMustWorkAgainAlthoughItsCheckNeedsNoEffects(t *testing.T) {
 			trickleOrders(c, time.Second, 20)
 			charges.InOrderByKey(c.Acked("orders"))
 		})
-		if (o.key() != "") != hangs {
-			t.Errorf("hangs=%t: %v", hangs, o.fails)
+		if (o.Key() != "") != hangs {
+			t.Errorf("hangs=%t: %v", hangs, o.Fails)
 		}
 	}
 }
@@ -114,21 +114,21 @@ func TestARejectedVersionIsAGapInLive(t *testing.T) {
 		})
 		trickleOrders(c, time.Second, 2)
 	})
-	if o.key() != "" || len(o.Gaps) != 1 || o.Gaps[0].Subject != "old requests of billing" {
-		t.Errorf("%v, %+v", o.fails, o.Gaps)
+	if o.Key() != "" || len(o.Gaps) != 1 || o.Gaps[0].Subject != "old requests of billing" {
+		t.Errorf("%v, %+v", o.Fails, o.Gaps)
 	}
 }
 
 // underFaults returns the symptom of a test in the run of a fault scenario, or "".
 func underFaults(t *testing.T, faults string, fn func(*LiveCluster)) (got promise.Symptom) {
 	r := newRunner(t.Name(), Config{Topics: shopTopics, Situations: "quick"}, fn)
-	in := r.inputOf(1)
-	if err := in.applyShrunk("situation " + faults); err != nil {
+	in := r.InputOf(1)
+	if err := in.ApplyShrunk("situation " + faults); err != nil {
 		t.Fatal(err)
 	}
-	r.fn.Play(t, r.test, in.attempt, hooks{Done: func(o outcome) {
-		if o.key() != "" {
-			got = r.mistakesAt(&o, o.key())[0].Kind
+	r.Function.Play(t, r.test, in.attempt, hooks{Done: func(o outcome) {
+		if o.Key() != "" {
+			got = r.MistakesAt(&o, o.Key())[0].Kind
 		}
 	}})
 	return got

@@ -28,7 +28,7 @@ func (r *runner) watching(change func(*plan.Plan)) func(*plan.Plan) {
 	return func(p *plan.Plan) {
 		generated := xslices.Map(p.Faults, faultKey)
 		change(p)
-		r.ignored.addWritten(p, generated)
+		r.Ignored.addWritten(p, generated)
 	}
 }
 
@@ -65,7 +65,7 @@ func (x *ignoredInput) addRun(p *plan.Plan, o *outcome) {
 	}
 }
 
-func (x *ignoredInput) list() (notes []verdict.Note) {
+func (x *ignoredInput) List() (notes []verdict.Note) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for _, text := range x.notes {
@@ -82,11 +82,11 @@ func (x *ignoredInput) list() (notes []verdict.Note) {
 // printIgnored prints the notes even without -v, because go test drops the log of a test that passes.
 func (r *runner) printIgnored(t testing.TB) {
 	t.Helper()
-	for _, n := range r.ignored.list() {
+	for _, n := range r.Ignored.List() {
 		if testing.Verbose() || t.Failed() {
 			t.Log("note: " + escape.Text(n.Text))
 		} else {
-			fmt.Fprintf(os.Stderr, "note: %s: %s\n", r.name, escape.Text(n.Text))
+			fmt.Fprintf(os.Stderr, "note: %s: %s\n", r.Name, escape.Text(n.Text))
 		}
 	}
 }

@@ -27,7 +27,7 @@ type input struct {
 
 	isCase     bool   // a regression case from a file or from the baseline, or a variant of one
 	missed     string // of a variant: why the case itself has missed, or ""
-	hitsOthers bool   // a variant with other faults or instances, which can't make up for that
+	HitsOthers bool   // a variant with other faults or instances, which can't make up for that
 
 	aimsAtMargin bool // although it doesn't run twice; see aimed
 
@@ -45,22 +45,22 @@ func (in *input) must(t *testing.T) {
 	}
 }
 
-func (r *runner) inputOf(seed uint64) input {
-	p, err := r.cfg.plan(seed)
+func (r *runner) InputOf(seed uint64) input {
+	p, err := r.Config.PlanOf(seed)
 	return input{attempt: r.attemptOf(p), name: plan.SeedString(seed), err: err}
 }
 
 // asSeed gives an input the checks and the aimed repeats of the seed with an index, whoever has chosen it.
 func (r *runner) asSeed(in input, i int) input {
-	in.twice, in.aims, in.aimsAtMargin = i == 0 || !r.cfg.live && isSampled(i), true, !r.cfg.live && i == 1
+	in.twice, in.Aims, in.aimsAtMargin = i == 0 || !r.Config.Live && isSampled(i), true, !r.Config.Live && i == 1
 	in.isSeed, in.index, in.hasRepeats = true, i, in.err == nil && r.mayAim(in.attempt)
-	in.RecordsSteps = in.hasRepeats && len(in.plan.Faults) > 0 && (i < firstSeeds || i%8 == 0 || gotest.IsFuzzWorker())
+	in.RecordsSteps = in.hasRepeats && len(in.Plan.Faults) > 0 && (i < firstSeeds || i%8 == 0 || gotest.IsFuzzWorker())
 	return in
 }
 
 // withRound returns the input of a seed with a round in place of its faults.
 func (in input) withRound(name string, round service.Round) input {
-	in.name, in.round, in.plan.Faults = name, round, nil
+	in.name, in.Round, in.Plan.Faults = name, round, nil
 	return in
 }
 
@@ -70,50 +70,50 @@ func (r *runner) replayed(t testing.TB) (in input, replays bool) {
 	if file, variable := gotest.GivenPlan(); file != "" {
 		a, err := readPlan(file)
 		if err == nil {
-			err = r.cfg.adopt(&a.plan)
+			err = r.Config.Adopt(&a.Plan)
 		}
 		if err != nil {
 			t.Fatalf("%s: %s", gotest.EnvPlan, escape.Text(err.Error()))
 		}
-		r.ignored.addWritten(&a.plan, nil)
+		r.Ignored.addWritten(&a.Plan, nil)
 		return input{attempt: a, name: filepath.Base(file), replay: variable, final: true}, true
 	}
-	shrunk := r.seeds.Shrunk(t)
+	shrunk := r.Seeds.Shrunk(t)
 	if shrunk == "" {
 		return in, false
 	}
-	return r.exactly(r.seeds.Seed(0), shrunk), true
+	return r.exactly(r.Seeds.Seed(0), shrunk), true
 }
 
 // exactly returns the input that SIM_SEED and SIM_SHRUNK select.
 func (r *runner) exactly(seed uint64, shrunk string) input {
-	in := r.inputOf(seed)
+	in := r.InputOf(seed)
 	if in.final = true; in.err == nil {
-		in.err = in.applyShrunk(shrunk)
+		in.err = in.ApplyShrunk(shrunk)
 	}
 	return in
 }
 
 // String tells inputs apart for the search.
 func (in input) String() string {
-	return fmt.Sprint(in.text(""), in.aims, in.aimsAtMargin)
+	return fmt.Sprint(in.Text(""), in.Aims, in.aimsAtMargin)
 }
 
-// planned returns the input as the search has it.
-func (in input) planned() search.Attempt {
-	a := search.Attempt{Seed: in.plan.Seed, Own: in}
-	if len(in.round) > 0 {
-		a.Schedule = service.Schedule{in.round}
+// Planned returns the input as the search has it.
+func (in input) Planned() search.Attempt {
+	a := search.Attempt{Seed: in.Plan.Seed, Own: in}
+	if len(in.Round) > 0 {
+		a.Schedule = service.Schedule{in.Round}
 	}
 	return a
 }
 
 // replayLine returns the command that repeats an input.
-func (r *runner) replayLine(in input) string { return r.line(cmp.Or(in.replay, in.variables())) }
+func (r *runner) replayLine(in input) string { return r.Line(cmp.Or(in.replay, in.Variables())) }
 
 // attemptOf returns the attempt for a generated plan. Config.FaultsFor and faults from Config.Plan pin the times of its faults.
 func (r *runner) attemptOf(p plan.Plan) attempt {
-	return attempt{plan: p, repeatsFaults: !r.cfg.fixedPhase && r.cfg.scenarios == nil && r.cfg.keepsDrawnFaults(p)}
+	return attempt{Plan: p, RepeatsFaults: !r.Config.FixedPhase && r.Config.Scenarios == nil && r.Config.KeepsDrawnFaults(p)}
 }
 
 func selectSeeds(t testing.TB, cfg config) gotest.Seeds {

@@ -25,18 +25,18 @@ func services(names ...string) func(*Cluster) error {
 
 func TestARegressionCaseKeepsItsInstance(t *testing.T) {
 	r, a, _ := try(t, oneBroker, services("stock"))
-	must(t, a.applyShrunk("1s cut service 4 | rest for 1s; 3s kill service 1 for 1s"))
-	first := r.repeat(a, "")
-	a.plan.Faults = first.script.byName(a.plan.Faults)
-	stored, err := parsePlan(r.caseText(a))
+	must(t, a.ApplyShrunk("1s cut service 4 | rest for 1s; 3s kill service 1 for 1s"))
+	first := r.Repeat(a, "")
+	a.Plan.Faults = first.Script.ByName(a.Plan.Faults)
+	stored, err := parsePlan(r.CaseText(a))
 	must(t, err)
-	if got := stored.shrunk(); got != "1s cut stock-2 | rest for 1s; 3s kill stock-1 for 1s" {
+	if got := stored.Shrunk(); got != "1s cut stock-2 | rest for 1s; 3s kill stock-1 for 1s" {
 		t.Fatal(got)
 	}
 	for want, fn := range map[string]func(*Cluster) error{"": services("audit", "stock"), "no longer starts stock-2": services("store")} {
-		r.fn = steppedFunction(fn)
-		run := &ran{in: input{attempt: stored}, outcome: r.repeat(stored, "")}
-		if why := run.missed(); !strings.Contains(why, want) || (why == "") != (want == "") {
+		r.Function = steppedFunction(fn)
+		run := &ran{In: input{attempt: stored}, outcome: r.Repeat(stored, "")}
+		if why := run.Missed(); !strings.Contains(why, want) || (why == "") != (want == "") {
 			t.Errorf("got %q, want %q", why, want)
 		}
 	}
@@ -44,14 +44,14 @@ func TestARegressionCaseKeepsItsInstance(t *testing.T) {
 
 func TestANumberedCaseIsAimedAtOtherServicesAndReportsAMiss(t *testing.T) {
 	r, a, _ := try(t, oneBroker, services("audit", "stock"))
-	must(t, a.applyShrunk("1s pause service 2 for 1s; 2s kill service 2 after call for 1s"))
-	run := &ran{in: input{attempt: a}, outcome: r.repeat(a, "")}
-	if why := run.missed(); !strings.Contains(why, "kill service 2 after call") {
+	must(t, a.ApplyShrunk("1s pause service 2 for 1s; 2s kill service 2 after call for 1s"))
+	run := &ran{In: input{attempt: a}, outcome: r.Repeat(a, "")}
+	if why := run.Missed(); !strings.Contains(why, "kill service 2 after call") {
 		t.Errorf("got %q", why)
 	}
-	variants := r.aimAgain(run.in, run)
-	if last := variants[len(variants)-2]; !strings.Contains(last.shrunk(), "kill service 4") || !last.hitsOthers {
-		t.Errorf("no variant for stock-2: %s", last.shrunk())
+	variants := r.AimAgain(run.In, run)
+	if last := variants[len(variants)-2]; !strings.Contains(last.Shrunk(), "kill service 4") || !last.HitsOthers {
+		t.Errorf("no variant for stock-2: %s", last.Shrunk())
 	}
 }
 
@@ -65,11 +65,11 @@ func TestAPassCountsRunsWithoutTheTestsFault(t *testing.T) {
 		return nil
 	})
 	o.Claims = nil
-	x := r.newExecutor(t)
+	x := r.NewExecutor(t)
 	for _, o := range []*outcome{&o, {}, {seen: seen{Unchecked: true}}} {
-		x.passed(t, a, o)
+		x.Passed(t, a, o)
 	}
-	summary, _, _ := strings.Cut(x.passText(), "\n")
+	summary, _, _ := strings.Cut(x.PassText(), "\n")
 	hasInOrder(t, summary, "2 runs passed", `in 1 of them a fault of the test was not injected, such as "pause n1 for 1s"`, "not checked: 1 more run")
 	if len(o.Uninjected) != 2 {
 		t.Errorf("not injected: %q", o.Uninjected)

@@ -44,8 +44,8 @@ func TestAStoppedBrokerWaitsForItsSessionUnlessTheSettingEndsIt(t *testing.T) {
 func TestNoSettingOfTrialIsOnByDefault(t *testing.T) {
 	for _, faults := range []Faults{NoFaults, Everywhere, Crashes, Network, Brokers, Budget, Unbounded} {
 		for seed := range uint64(20) {
-			cfg := Config{Topics: plainTopic, Faults: faults, RandomConfigs: seed%4 > 1}.internal().withDefaults(seed%2 == 0)
-			p, err := cfg.plan(seed)
+			cfg := Config{Topics: plainTopic, Faults: faults, RandomConfigs: seed%4 > 1}.internal().WithDefaults(seed%2 == 0)
+			p, err := cfg.PlanOf(seed)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -75,13 +75,13 @@ func TestOnlyAnOldRegressionCaseRestartsBrokersQuickly(t *testing.T) {
 			t.Fatal(err)
 		}
 		c.cfg.Topics = plainTopic
-		a, err := newRunner("", c.cfg, send).readStored(file)
-		if got := a.plan.Setting(configs.ShutdownEndsSession); err != nil || got != c.want {
+		a, err := newRunner("", c.cfg, send).ReadStored(file)
+		if got := a.Plan.Setting(configs.ShutdownEndsSession); err != nil || got != c.want {
 			t.Errorf("plan %s with faults %q and %v: got %q and %v, want %q", c.version, c.cfg.Faults, c.cfg.Set, got, err, c.want)
 		}
-		replay := newRunner("", c.cfg, send).inputOf(a.plan.Seed)
-		if err := replay.applyShrunk(a.shrunk()); err != nil || replay.plan.String() != a.plan.String() {
-			t.Errorf("the replay line %q selects another run: %v", a.shrunk(), err)
+		replay := newRunner("", c.cfg, send).InputOf(a.Plan.Seed)
+		if err := replay.ApplyShrunk(a.Shrunk()); err != nil || replay.Plan.String() != a.Plan.String() {
+			t.Errorf("the replay line %q selects another run: %v", a.Shrunk(), err)
 		}
 	}
 }

@@ -26,13 +26,13 @@ func TestLinearizable(t *testing.T) {
 		return o
 	}
 	says(t, check("3", 0), `not linearizable(?s).* alice +write "4".* bob +read.*"3"`)
-	if o := check("4", 0); o.key() != "" || o.unchecked() != "" || len(o.Gaps) > 0 {
-		t.Errorf("a correct history: %v, %q, %v", o.fails, o.unchecked(), o.Gaps)
+	if o := check("4", 0); o.Key() != "" || o.WhyUnchecked() != "" || len(o.Gaps) > 0 {
+		t.Errorf("a correct history: %v, %q, %v", o.Fails, o.WhyUnchecked(), o.Gaps)
 	}
-	if o := check("", 0); o.key() != "" || o.unchecked() == "" {
-		t.Errorf("no completed operation: %v, %+v", o.fails, o.Claims)
+	if o := check("", 0); o.Key() != "" || o.WhyUnchecked() == "" {
+		t.Errorf("no completed operation: %v, %+v", o.Fails, o.Claims)
 	}
-	if o := check("4", 1); o.key() != "" || len(o.Gaps) != 1 {
-		t.Errorf("an unfinished search: %v, %v", o.fails, o.Gaps)
+	if o := check("4", 1); o.Key() != "" || len(o.Gaps) != 1 {
+		t.Errorf("an unfinished search: %v, %v", o.Fails, o.Gaps)
 	}
 }

@@ -312,12 +312,12 @@ func (fn liveFunction) Play(tb testing.TB, r *test, a attempt, h hooks) {
 		return
 	}
 	opts := h.Options
-	noDeadline := r.cfg.Situations != "" && a.round.LiftsDeadline()
-	a.plan, a.round = a.shapedPlan(), a.round.WithoutShape()
+	noDeadline := r.Config.Situations != "" && a.Round.LiftsDeadline()
+	a.Plan, a.Round = a.ShapedPlan(), a.Round.WithoutShape()
 	rec := newRecorder(a.Files, &opts)
 	opts.Margin, opts.Screened = true, a.Screened
-	cfg := bubble.Config{Plan: a.plan, Options: opts, Patience: r.cfg.Patience, Clock: h.Clock, InOrder: a.inOrder, OwnProcess: runDir != ""}
-	cfg.Limit = time.Hour + 2*lengthOf(a.round) + 16*a.pace + sequence.LastWait + promise.LongestLoopWatch // for the faults, and for the waits after them
+	cfg := bubble.Config{Plan: a.Plan, Options: opts, Patience: r.Config.Patience, Clock: h.Clock, InOrder: a.InOrder, OwnProcess: runDir != ""}
+	cfg.Limit = time.Hour + 2*lengthOf(a.Round) + 16*a.Pace + sequence.LastWait + promise.LongestLoopWatch // for the faults, and for the waits after them
 	if h.Note != nil {
 		cfg.OnRealDial = func(address string) { h.Note(note{Kind: noteOutside, Text: address}) }
 	}
@@ -334,7 +334,7 @@ func (fn liveFunction) Play(tb testing.TB, r *test, a attempt, h hooks) {
 		}
 		c.live = &live{b: b, halt: make(chan struct{}), overtime: newOvertime(a.Spared), hasFiles: sync.OnceValue(hasFiles)}
 		c.live.ctx, c.live.cancel = context.WithCancel(b.Context())
-		c.rng = rand.New(&lockedSource{src: rand.NewPCG(a.plan.Seed, 1)})
+		c.rng = rand.New(&lockedSource{src: rand.NewPCG(a.Plan.Seed, 1)})
 		_ = b.Do(func(s *cluster.Stage) {
 			c.stage = s
 			c.park()
@@ -342,27 +342,27 @@ func (fn liveFunction) Play(tb testing.TB, r *test, a attempt, h hooks) {
 			c.saw = promise.Watch(s)
 			c.saw.Rerun = a.Rerun
 			c.watchLoops()
-			c.saw.Pace.Effects = a.pace
-			a.round = c.chooseTimeouts(a)
+			c.saw.Pace.Effects = a.Pace
+			a.Round = c.chooseTimeouts(a)
 			c.beginRound(a)
 			c.followWork(a)
-			rec.beforeCrash(c, a.plan)
+			rec.beforeCrash(c, a.Plan)
 		})
 		o := fn.playIn(t, c)
-		rec.write(c, a.plan, &o)
+		rec.write(c, a.Plan, &o)
 		h.Done(o)
 	})
 }
 
 // playIn runs the function and the checkers.
 func (fn liveFunction) playIn(t *testing.T, c *Cluster) outcome {
-	o, r, endCase := outcome{live: true}, c.test, c.beginCase()
+	o, r, endCase := outcome{Live: true}, c.test, c.beginCase()
 	var survey *survey
 	ofTest, ofCase := laterCleanups(t), func() []func() { return nil }
-	if r.drawn != nil {
-		ofCase = laterCleanups(r.drawn.Rapid)
+	if r.Case != nil {
+		ofCase = laterCleanups(r.Case.Rapid)
 	}
-	defer divertMessages(r.tb, c.takeInLive)()
+	defer divertMessages(r.TB, c.takeInLive)()
 	c.form()
 	if !c.Failed() && c.ended() == nil {
 		done := make(chan struct{})
@@ -384,10 +384,10 @@ func (fn liveFunction) playIn(t *testing.T, c *Cluster) outcome {
 			c.ending()
 			survey = c.live.survey
 			if c.exit.panicked != nil {
-				_, c.seen.Stack = r.shorten(panicFrames(string(c.exit.trace)))
+				_, c.seen.Stack = r.Shorten(panicFrames(string(c.exit.trace)))
 			}
 		case <-c.live.overtime.begins():
-			return outcome{live: true, seen: seen{Repaired: repaired{Hanging: c.judgeStop()}}}
+			return outcome{Live: true, seen: seen{Repaired: repaired{Hanging: c.judgeStop()}}}
 		case <-c.live.halt:
 		case <-c.live.b.Context().Done():
 		}
@@ -399,16 +399,16 @@ func (fn liveFunction) playIn(t *testing.T, c *Cluster) outcome {
 	if endCase(); o.Skipped || c.seen.Discarded {
 		return outcome{seen: seen{Skipped: true, Draws: c.seen.Draws}}
 	}
-	if want := c.attempt.EndsAt; want == "" || !c.Failed() || c.log.fails[0].Key != want {
+	if want := c.attempt.EndsAt; want == "" || !c.Failed() || c.log.Fails[0].Key != want {
 		if runDir == "" {
 			c.live.b.StopServices() // this process goes on
 		}
-		o.result = c.live.b.Finish().Result
+		o.Result = c.live.b.Finish().Result
 		c.live.over.Store(true)
 		c.seen.Written = c.stage.Written()
-		c.verdict(&o.result)
+		c.verdict(&o.Result)
 		if err := c.ended(); err != nil && !c.Failed() { // a program cannot continue
-			c.failed(failure{"program", c.now(), err.Error()})
+			c.failed(failure{Key: "program", At: c.now(), Text: err.Error()})
 		}
 		c.bookTraffic(c.seen.Written > 0, "no record was written")
 		c.surveyServices()
@@ -434,9 +434,9 @@ func (c *LiveCluster) Count(n int) int {
 // size returns a number that the function chooses, or the smaller one of a shrunk attempt.
 func (c *LiveCluster) size(what string, n int) int {
 	c.note(note{Kind: noteSize, Text: what, Size: n})
-	for _, z := range c.attempt.sizes {
-		if z.what == what {
-			return min(n, z.n)
+	for _, z := range c.attempt.Sizes {
+		if z.What == what {
+			return min(n, z.N)
 		}
 	}
 	return n

@@ -30,11 +30,11 @@ const (
 	plainProcess = "plain" // in processes of the test's own binary, without a second build
 )
 
-// isTwin reports whether the runs have the deterministic runtime, and this process has not. It accepts nil.
-func (p *processes) isTwin() bool { return p != nil && p.twin }
+// IsTwin reports whether the runs have the deterministic runtime, and this process has not. It accepts nil.
+func (p *processes) IsTwin() bool { return p != nil && p.twin }
 
-// deterministic reports whether a seed gives the same run in every process. It accepts nil.
-func (p *processes) deterministic() bool { return process.CanKill || p.isTwin() }
+// Deterministic reports whether a seed gives the same run in every process. It accepts nil.
+func (p *processes) Deterministic() bool { return process.CanKill || p.IsTwin() }
 
 const withoutRuntime = "Pauses and kills do not stop goroutines (a killed process loses only its network and its Effects), " +
 	"and failures are neither shrunk nor replayed exactly"
@@ -55,14 +55,14 @@ func newProcesses(t testing.TB, x *test) (p *processes, gap string) {
 	case word == plainProcess:
 		gap = envProcess + "=plain selects the standard Go runtime. " + withoutRuntime + needsDialler
 	default:
-		if exe, p.unbuilt = buildTwin(t); p.unbuilt != nil {
-			gap = fmt.Sprintf("the test used the standard Go runtime, because the deterministic one cannot be built: %v. %s", p.unbuilt, withoutRuntime+needsDialler)
+		if exe, p.Unbuilt = buildTwin(t); p.Unbuilt != nil {
+			gap = fmt.Sprintf("the test used the standard Go runtime, because the deterministic one cannot be built: %v. %s", p.Unbuilt, withoutRuntime+needsDialler)
 		} else {
 			p.exe, p.twin = exe, true
 		}
 	}
 	testcache.Avoid() // go test does not see the files and variables that other processes read
-	p.dir, p.deadline = t.TempDir(), gotest.EndOfRuns(t)
+	p.Dir, p.Deadline = t.TempDir(), gotest.EndOfRuns(t)
 	return p, gap
 }
 

@@ -95,7 +95,7 @@ var hasServed bool
 // serveParent runs the attempt of the parent and ends the test, if this call is the right one. rapid knows that by itself.
 func serveParent(t *testing.T, r *test) {
 	o := childOrder()
-	if o.Test != r.name || o.Call != r.call && r.drawn == nil || hasServed {
+	if o.Test != r.Name || o.Call != r.Call && r.Case == nil || hasServed {
 		return
 	}
 	hasServed = true                  // a fuzz target has further inputs
@@ -131,13 +131,13 @@ func serveParent(t *testing.T, r *test) {
 		time.AfterFunc(time.Until(o.Deadline), tooSlow)
 	}
 	out := untilResult(t, r, a, hooks{Options: opts, Note: write, Clock: sharedClock(filepath.Join(runDir, fileClock))})
-	write(note{Kind: noteEnd, End: out.summary(), Size: printed()})
+	write(note{Kind: noteEnd, End: out.Summary(), Size: printed()})
 	afterCleanups(t, func() {
-		if t.Failed() && out.key() == "" && !out.Skipped {
+		if t.Failed() && out.Key() == "" && !out.Skipped {
 			write(note{Kind: noteCleanup, Size: printed()})
 		}
 	})
-	time.AfterFunc(r.cfg.Patience, func() { os.Exit(exitDone) }) // a cleanup may wait for a goroutine of the run
+	time.AfterFunc(r.Config.Patience, func() { os.Exit(exitDone) }) // a cleanup may wait for a goroutine of the run
 	t.SkipNow()
 }
 
@@ -155,11 +155,11 @@ func untilResult(t *testing.T, r *test, a attempt, h hooks) outcome {
 		done <- out
 		<-never
 	}
-	go r.fn.Play(t, r, a, h)
+	go r.Function.Play(t, r, a, h)
 	out := <-done
 	noteServers()
 	if librdkafkaClients() > outside {
-		out.fails = []failure{{cClient, unknown, cClientText}}
+		out.Fails = []failure{{Key: cClient, At: unknown, Text: cClientText}}
 	}
 	return out
 }

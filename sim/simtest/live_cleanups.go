@@ -26,7 +26,7 @@ func (c *Cluster) cleanUp(cleanups []func()) {
 		select {
 		case <-done:
 		case <-time.After(c.cfg.Limit):
-			c.failed(failure{"cleanup", c.now(), fmt.Sprintf("a test cleanup did not return within %v of virtual time", c.cfg.Limit)})
+			c.failed(failure{Key: "cleanup", At: c.now(), Text: fmt.Sprintf("a test cleanup did not return within %v of virtual time", c.cfg.Limit)})
 		}
 	}
 }

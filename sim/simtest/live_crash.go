@@ -21,44 +21,44 @@ func (p *processes) crashed(o *outcome, at clock.Instant, output, crash, status 
 	f := failure{At: at}
 	switch {
 	case frozen(what) && strings.Contains(what, "librdkafka"): // earlier failures are its result
-		o.fails, f = nil, failure{cClient, unknown, cClientText}
-	case len(o.fails) > 0: // it failed before
+		o.Fails, f = nil, failure{Key: cClient, At: unknown, Text: cClientText}
+	case len(o.Fails) > 0: // it failed before
 		return
-	case !p.deterministic() && lostCount.MatchString(output):
+	case !p.Deterministic() && lostCount.MatchString(output):
 		f.Key, f.Text = clientLock, lockText
 	case crash == "":
 		f.Key, f.Text = status, "the test process exited with "+status+": the test or a service called os.Exit or log.Fatal"
-		if len(o.script.calls) == 0 && strings.Contains(output, "\nPASS\n") {
+		if len(o.Script.Calls) == 0 && strings.Contains(output, "\nPASS\n") {
 			f.Key, f.Text = noProcess, noTests(status)
 		}
 	case what == tooLong:
 		f.Key, f.Text = timedOut, what
-		_, o.Stack = p.shorten(hindrance(p.userCode, output).frames)
+		_, o.Stack = p.Shorten(hindrance(p.userCode, output).Frames)
 	case frozen(what):
 		g := hindrance(p.userCode, output)
-		f.Key, f.Text = frozenKey, "virtual time has stopped: "+obstacle(g, p.cfg.Patience, p.deterministic())
+		f.Key, f.Text = frozenKey, "virtual time has stopped: "+obstacle(g, p.Config.Patience, p.Deterministic())
 		if _, held, found := strings.Cut(what, "locks of killed processes: "); found {
 			f.Text += ". Killed processes held these locks: " + held
 		}
-		o.Stack, o.blocked = p.place(&f, g), g
+		o.Stack, o.Blocked = p.Place(&f, g), g
 		switch {
-		case p.deterministic():
+		case p.Deterministic():
 		case strings.Contains(output, "go-metrics.(*meterArbiter).tick("): // its ticker is a package variable
 			f.Key, f.Text = clientLock, "the metrics of a client, such as sarama, wait for real time. Set go-metrics' metrics.UseNilMetrics = true in an init function"
-		case f.Key == frozenKey && g.waitsForLock():
+		case f.Key == frozenKey && g.WaitsForLock():
 			f.Key, f.Text = clientLock, lockText
 		}
 	case strings.Contains(what, "has not returned"):
 		f.Key, f.Text = "waits", what
-		o.Stack = p.place(&f, p.blame(stacks, plays))
+		o.Stack = p.Place(&f, p.Blame(stacks, plays))
 	case len(stacks) > 0:
-		at, stack := p.shorten(stacks[0].frames)
+		at, stack := p.Shorten(stacks[0].Frames)
 		f.Key, f.Text, o.Stack = "panic "+at, at+": "+what, stack
-		o.frames = stacks[0].frames
+		o.Frames = stacks[0].Frames
 	default:
 		f.Key, f.Text = "crash", what
 	}
-	o.fails = append(o.fails, f)
+	o.Fails = append(o.Fails, f)
 }
 
 const lockText = "a goroutine waited for a mutex whose holder was waiting for a timer"
@@ -87,27 +87,27 @@ func message(crash string) string {
 
 // hindrance returns the goroutine that stops virtual time. One that runs comes first, because others may wait for it.
 func hindrance(r userCode, stacks string) goroutine {
-	if g := r.blame(parseStacks(stacks), func(g goroutine) bool { return hinders(g) && g.Runs() }); g.State != "" {
+	if g := r.Blame(parseStacks(stacks), func(g goroutine) bool { return hinders(g) && g.Runs() }); g.State != "" {
 		return g
 	}
-	return r.blame(parseStacks(stacks), hinders)
+	return r.Blame(parseStacks(stacks), hinders)
 }
 
 // obstacle says why a goroutine stops virtual time.
 func obstacle(g goroutine, patience time.Duration, deterministic bool) string {
 	slow := fmt.Sprintf(" for %v. If it is only slow, raise Config.Patience", patience)
 	switch {
-	case slices.ContainsFunc(g.frames, func(f frame) bool { return strings.Contains(f.fn, "._Cfunc_") }):
+	case slices.ContainsFunc(g.Frames, func(f frame) bool { return strings.Contains(f.Fn, "._Cfunc_") }):
 		return "this goroutine is in C code (cgo), which has threads, sockets and a clock outside the simulation," + slow
 	case g.Runs() && !deterministic:
 		return "this goroutine runs without waiting" + slow + ". If it polls the clock, a channel or a context, the deterministic runtime lets time pass"
 	case g.Runs():
 		return "this goroutine runs without waiting" + slow
-	case g.waitsForGroup():
+	case g.WaitsForGroup():
 		return "this goroutine waits for " + outerGroupText
-	case g.waitsForLock() && !deterministic:
+	case g.WaitsForLock() && !deterministic:
 		return "this goroutine waits for a lock. If its holder is waiting for a timer, only the deterministic runtime can continue"
-	case g.waitsForLock():
+	case g.WaitsForLock():
 		return "this goroutine waits for a lock that a goroutine outside the simulation may hold"
 	}
 	return "this goroutine waits for something outside the simulation (" + g.Status() + "), such as a socket, or a channel that was made before the run. " + realServerText
@@ -117,14 +117,14 @@ func obstacle(g goroutine, patience time.Duration, deterministic bool) string {
 // the patched runtime, a goroutine that only waits for its turn is queued.
 func hinders(g goroutine) bool {
 	return g.Bubble() != 0 && !g.Durable() && g.Status() != "queued" &&
-		!slices.ContainsFunc(g.frames, func(f frame) bool {
-			return strings.HasSuffix(f.fn, "bubble.(*driver).loop") || strings.Contains(f.fn, "bubble.(*lockDetector)") || strings.Contains(f.fn, "bubble.(*standIns)")
+		!slices.ContainsFunc(g.Frames, func(f frame) bool {
+			return strings.HasSuffix(f.Fn, "bubble.(*driver).loop") || strings.Contains(f.Fn, "bubble.(*lockDetector)") || strings.Contains(f.Fn, "bubble.(*standIns)")
 		})
 }
 
 // plays reports whether a goroutine runs the test function.
 func plays(g goroutine) bool {
-	return slices.ContainsFunc(g.frames, func(f frame) bool { return strings.HasSuffix(f.fn, "simtest.(*Cluster).play") })
+	return slices.ContainsFunc(g.Frames, func(f frame) bool { return strings.HasSuffix(f.Fn, "simtest.(*Cluster).play") })
 }
 
 var (
@@ -153,16 +153,16 @@ func outputOf(text, crash string) []string {
 
 // completeTestingT completes a failure that the test reported with its testing.T. The text is only in the output.
 func completeTestingT(o *outcome) {
-	if len(o.fails) == 0 || o.fails[0].Key != failedT {
+	if len(o.Fails) == 0 || o.Fails[0].Key != failedT {
 		return
 	}
-	for i, l := range slices.Backward(o.output) {
+	for i, l := range slices.Backward(o.Output) {
 		if m := logLine.FindStringSubmatch(l); m != nil {
-			f := &o.fails[0]
+			f := &o.Fails[0]
 			f.Key = failedT + " " + m[1]
-			end := min(len(o.output), i+fewLines)
-			f.Text = strings.TrimSpace(m[1] + ": " + strings.Join(append([]string{m[2]}, o.output[i+1:end]...), "\n"))
-			o.output = slices.Delete(o.output, i, end)
+			end := min(len(o.Output), i+fewLines)
+			f.Text = strings.TrimSpace(m[1] + ": " + strings.Join(append([]string{m[2]}, o.Output[i+1:end]...), "\n"))
+			o.Output = slices.Delete(o.Output, i, end)
 			return
 		}
 	}
@@ -171,7 +171,7 @@ func completeTestingT(o *outcome) {
 // raced adds a failure for the first data race that the race detector found.
 func (p *processes) raced(o *outcome, output string) {
 	_, report, found := strings.Cut(output, "WARNING: DATA RACE\n")
-	if !found || len(o.fails) > 0 && !strings.HasPrefix(o.fails[0].Key, failedT) {
+	if !found || len(o.Fails) > 0 && !strings.HasPrefix(o.Fails[0].Key, failedT) {
 		return
 	}
 	report, _, _ = strings.Cut(report, "==================")
@@ -179,11 +179,11 @@ func (p *processes) raced(o *outcome, output string) {
 	for i, part := range strings.Split(report, "\n\n") {
 		what, stack, _ := strings.Cut(part, "\n")
 		if access, _, ok := strings.Cut(what, " at "); ok && i < 2 {
-			at, _ := p.shorten(sourceFrames(traceback.Frames(stack)))
+			at, _ := p.Shorten(sourceFrames(traceback.Frames(stack)))
 			f.Text += map[int]string{0: ": ", 1: ", "}[i] + strings.ToLower(access) + " at " + at
 		}
 	}
-	o.fails = []failure{f}
+	o.Fails = []failure{f}
 }
 
 // stackHead begins the stack of a goroutine.
@@ -193,6 +193,6 @@ var stackHead = regexp.MustCompile(`[Gg]oroutine \d+ `)
 // that the run has left standing, which is no failure.
 func failedInCleanup(o *outcome, output string) {
 	if !stackHead.MatchString(output) {
-		o.fails, o.output = []failure{{failedT, unknown, "the test failed"}}, append(o.output, outputOf(output, "")...)
+		o.Fails, o.Output = []failure{{Key: failedT, At: unknown, Text: "the test failed"}}, append(o.Output, outputOf(output, "")...)
 	}
 }

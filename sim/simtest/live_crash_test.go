@@ -28,8 +28,8 @@ func TestWhatStopsVirtualTimeIsNamed(t *testing.T) {
 		r, o := &processes{test: &test{}}, &outcome{}
 		text := "hello\n" + stack(x.state, x.frames) + crash
 		r.crashed(o, 5, text, crash, "exit status 2")
-		if len(o.fails) != 1 || !strings.Contains(o.fails[0].Text, x.want) || o.fails[0].At != 5 {
-			t.Errorf("%s: %+v, want %q", x.state, o.fails, x.want)
+		if len(o.Fails) != 1 || !strings.Contains(o.Fails[0].Text, x.want) || o.Fails[0].At != 5 {
+			t.Errorf("%s: %+v, want %q", x.state, o.Fails, x.want)
 		}
 		if want := []string{"b.go:42 a.(*B).run", "a.go:7 a.Start"}; !slices.Equal(o.Stack, want) {
 			t.Errorf("%s: stack %q, want %q", x.state, o.Stack, want)
@@ -48,8 +48,8 @@ func TestTheGoroutineThatRunsIsNamed(t *testing.T) {
 	for _, states := range [][2]string{{"queued", "runnable"}, {"queued", "syscall"}, {"sync.Mutex.Lock", "runnable"}} {
 		r, o := &processes{test: &test{}}, &outcome{}
 		r.crashed(o, 5, stack(states[0], "bystander")+stack(states[1], "spin")+crash, crash, "exit status 2")
-		if o.key() != "frozen spin.go:1" || !o.endsTest() {
-			t.Errorf("%q: %+v", states, o.fails)
+		if o.Key() != "frozen spin.go:1" || !o.EndsTest() {
+			t.Errorf("%q: %+v", states, o.Fails)
 		}
 	}
 }
@@ -59,8 +59,8 @@ func TestRealTimeAndClientsInCAreNoFaultOfTheService(t *testing.T) {
 		crash := "panic: bubble: " + what + "\n\ngoroutine 2 [running]:\n"
 		r, o := &processes{test: &test{}}, &outcome{}
 		r.crashed(o, 5, crash, crash, "exit status 2")
-		if o.key() != key || !o.endsTest() {
-			t.Errorf("%s: %+v", what, o.fails)
+		if o.Key() != key || !o.EndsTest() {
+			t.Errorf("%s: %+v", what, o.Fails)
 		}
 	}
 }
@@ -72,8 +72,8 @@ func TestALockOfAClientIsNoFailure(t *testing.T) {
 	const crash = "panic: bubble: virtual time has not advanced from 1s: a mutex\n\ngoroutine 2 [running]:\n"
 	r, o := &processes{test: &test{}}, &outcome{}
 	r.crashed(o, 5, text+crash, crash, "exit status 2")
-	if want := map[bool]string{true: "frozen", false: clientLock}[process.CanKill]; o.key() != want {
-		t.Errorf("got %+v, want %q", o.fails, want)
+	if want := map[bool]string{true: "frozen", false: clientLock}[process.CanKill]; o.Key() != want {
+		t.Errorf("got %+v, want %q", o.Fails, want)
 	}
 }
 

@@ -46,10 +46,10 @@ func TestAConsumerWithDefaultSettingsOutlastsItsBrokers(t *testing.T) {
 
 func TestATestWithMostlyUncheckedRunsIsNoPass(t *testing.T) {
 	for passes, fails := range map[int]bool{0: true, 1: true, 2: false} {
-		r := &runner{test: &test{}, totals: &totals{passes: passes, incomplete: []string{"first", "second"}}}
-		complaints := r.complaints(t)
-		if (len(complaints) > 0) != fails || !strings.HasSuffix(append(xslices.Map(complaints, func(s verdict.Shortfall) string { return s.Text }), r.warned...)[0], ":\n  first\n  second") {
-			t.Errorf("%d passes: warnings %q, errors %v", passes, r.warned, complaints)
+		r := &runner{test: &test{}, totals: &totals{Passes: passes, Incomplete: []string{"first", "second"}}}
+		complaints := r.Complaints(t)
+		if (len(complaints) > 0) != fails || !strings.HasSuffix(append(xslices.Map(complaints, func(s verdict.Shortfall) string { return s.Text }), r.Warned...)[0], ":\n  first\n  second") {
+			t.Errorf("%d passes: warnings %q, errors %v", passes, r.Warned, complaints)
 		}
 	}
 }

@@ -18,9 +18,9 @@ import (
 // followStarts lets the function of a service note each of its starts, and obey the probe.
 func (c *Cluster) followStarts(run func(context.Context, *Machine) error) func(context.Context, *Machine) error {
 	p := c.probe
-	p.watch(*(*unsafe.Pointer)(unsafe.Pointer(&run)))
+	p.Watch(*(*unsafe.Pointer)(unsafe.Pointer(&run)))
 	return func(ctx context.Context, m *Machine) error {
-		c.note(note{Kind: noteStart, Variables: p.atStart(c.Now)})
+		c.note(note{Kind: noteStart, Variables: p.AtStart(c.Now)})
 		c.live.mains.Store(m.Name(), strconv.Itoa(traceback.Current().ID))
 		disk, _ := c.live.disks.LoadOrStore(m.Name(), &process.Disk{})
 		disk.(*process.Disk).Attach()
@@ -33,8 +33,8 @@ func (c *Cluster) followStarts(run func(context.Context, *Machine) error) func(c
 		if p == nil || !p.AtReturn {
 			return run(ctx, m)
 		}
-		err := run(p.stopInTurn(ctx, c.Now), m)
-		c.note(note{Kind: noteRestore, Variables: p.atReturn()})
+		err := run(p.StopInTurn(ctx, c.Now), m)
+		c.note(note{Kind: noteRestore, Variables: p.AfterReturn()})
 		return err
 	}
 }
@@ -46,10 +46,10 @@ func (c *Cluster) endProbe() {
 		return
 	}
 	defer c.own()()
-	if len(c.log.restored) == 0 {
+	if len(c.log.Restored) == 0 {
 		c.resetVariables() // to learn whether the run has changed any
 	}
-	c.seen.Examined = p.atLast()
+	c.seen.Examined = p.AtLast()
 }
 
 // processEnd is the end of a process of a Service.
@@ -62,7 +62,7 @@ type processEnd struct {
 func (c *Cluster) noteEnd(machine string, called time.Duration) {
 	end := promise.ProcessEnd{Machine: machine, At: time.Duration(c.stage.Now())}
 	c.live.ends = append(c.live.ends, processEnd{end, called})
-	c.probe.atEnd(end)
+	c.probe.AtEnd(end)
 	c.resetVariables()
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -80,7 +80,7 @@ func (c *Cluster) noteSurvivor(effects string, s promise.Survivor) {
 	x := survivor{Survivor: s, Effects: effects}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if xslices.Count(c.seen.Survivors, func(old survivor) bool { return old.kind() == x.kind() }) < mostSurvivors {
+	if xslices.Count(c.seen.Survivors, func(old survivor) bool { return old.Kind() == x.Kind() }) < mostSurvivors {
 		c.seen.Survivors = append(c.seen.Survivors, x)
 	}
 }
@@ -97,7 +97,7 @@ func hasFiles() (has bool) {
 }
 
 func (c *Cluster) resetVariables() {
-	if changed := c.probe.resetVariables(); len(changed) > 0 {
+	if changed := c.probe.ResetVariables(); len(changed) > 0 {
 		c.note(note{Kind: noteRestore, Variables: changed})
 	}
 }

@@ -39,9 +39,9 @@ type processes struct {
 	*test
 	exe      string
 	twin     bool      // see isTwin
-	unbuilt  error     // why there is no twin, or nil
-	dir      string    // for the folders of the runs
-	deadline time.Time // of each run; zero without one
+	Unbuilt  error     // why there is no twin, or nil
+	Dir      string    // for the folders of the runs
+	Deadline time.Time // of each run; zero without one
 }
 
 // runOnce runs an attempt with the Go packages that are built so far.
@@ -49,16 +49,16 @@ func (p *processes) runOnce(a attempt) outcome {
 	select {
 	case slots <- struct{}{}:
 		defer func() { <-slots }()
-	case <-a.stop:
+	case <-a.Stop:
 		return outcome{}
 	}
-	dir, err := os.MkdirTemp(p.dir, "run")
+	dir, err := os.MkdirTemp(p.Dir, "run")
 	if err != nil {
 		return notStarted(err)
 	}
 	defer os.RemoveAll(dir)
-	o := order{Test: p.name, Call: p.call, Options: a.options, Built: goprogram.Results(), Verbose: gotest.Flag("test.v"), Deadline: p.deadline}
-	if c := p.drawn; c != nil {
+	o := order{Test: p.Name, Call: p.Call, Options: a.options, Built: goprogram.Results(), Verbose: gotest.Flag("test.v"), Deadline: p.Deadline}
+	if c := p.Case; c != nil {
 		o.Draws = c.Draws
 	}
 	text, err := json.Marshal(o)
@@ -68,14 +68,14 @@ func (p *processes) runOnce(a attempt) outcome {
 	err = errors.Join(
 		os.Mkdir(filepath.Join(dir, folderTemp), 0o777),
 		os.WriteFile(filepath.Join(dir, fileOrder), text, 0o666),
-		os.WriteFile(filepath.Join(dir, filePlan), []byte(a.text("")), 0o666),
+		os.WriteFile(filepath.Join(dir, filePlan), []byte(a.Text("")), 0o666),
 	)
 	if err != nil {
 		return notStarted(err)
 	}
 	var late <-chan time.Time
-	if !p.deadline.IsZero() { // a process ends itself at the deadline, but only after the set-up of its test
-		late = time.After(time.Until(p.deadline) + gotest.ReportTime/2)
+	if !p.Deadline.IsZero() { // a process ends itself at the deadline, but only after the set-up of its test
+		late = time.After(time.Until(p.Deadline) + gotest.ReportTime/2)
 	}
 	status, err := p.start(dir, a, late)
 	if err != nil && !errors.Is(err, errLate) && !errors.Is(err, errSignal) {
@@ -95,7 +95,7 @@ func notStarted(err error) outcome {
 
 // killedBy reports that a signal ended the process of a run. The seed doesn't reproduce that, so it is no regression case.
 func killedBy(signal string) failure {
-	return failure{noProcess, unknown, "the child process for a run was ended by a signal (" + signal + "), so the run has no verdict. " +
+	return failure{Key: noProcess, At: unknown, Text: "the child process for a run was ended by a signal (" + signal + "), so the run has no verdict. " +
 		"The kernel sends SIGKILL when memory runs out; go test -cpu 1 starts one process at a time"}
 }
 
@@ -111,7 +111,7 @@ func (p *processes) start(dir string, a attempt, late <-chan time.Time) (status 
 		return "", err
 	}
 	defer out.Close()
-	cmd := exec.Command(p.exe, childArgs(os.Args[1:], p.name)...)
+	cmd := exec.Command(p.exe, childArgs(os.Args[1:], p.Name)...)
 	cmd.Dir = gotest.FirstDir
 	cmd.Env = append(firstEnv[:len(firstEnv):len(firstEnv)], envRun+"="+dir, "TMPDIR="+filepath.Join(dir, folderTemp))
 	if a.Probe != nil {
@@ -120,7 +120,7 @@ func (p *processes) start(dir string, a attempt, late <-chan time.Time) (status 
 	if testing.CoverMode() != "" {
 		cmd.Args, cmd.Env = slices.Insert(cmd.Args, 1, "-test.gocoverdir="+dir), append(cmd.Env, "GOCOVERDIR="+dir)
 	}
-	if c := p.drawn; c != nil {
+	if c := p.Case; c != nil {
 		cmd.Args = append(cmd.Args, c.Flags...)
 	}
 	cmd.Stdout, cmd.Stderr = out, out
@@ -137,7 +137,7 @@ func (p *processes) start(dir string, a attempt, late <-chan time.Time) (status 
 	defer close(done)
 	go func() {
 		select {
-		case <-a.stop:
+		case <-a.Stop:
 			_ = cmd.Process.Kill()
 		case <-late:
 			isLate.Store(true)
@@ -210,23 +210,23 @@ func (p *processes) collect(a attempt, dir, status string, ended error) (o outco
 			case n.Kind == noteCleanup:
 				cleanedUp = n.Size
 			case end == nil:
-				o.apply(n)
+				o.Apply(n)
 			}
 		}
 	}
 	text, _ := os.ReadFile(filepath.Join(dir, fileOut))
 	crash, _ := os.ReadFile(filepath.Join(dir, fileCrash))
 	if end != nil {
-		o.finish(end)
+		o.Finish(end)
 	}
 	if a.Tolerance != nil { // a failure that may be accepted must hide no later crash or race
-		earlier := xslices.Filter(o.fails, func(f failure) bool { return f.Key != failedT })
-		o.fails = xslices.Filter(o.fails, func(f failure) bool { return f.Key == failedT })
-		defer func() { o.fails = append(earlier, o.fails...) }()
+		earlier := xslices.Filter(o.Fails, func(f failure) bool { return f.Key != failedT })
+		o.Fails = xslices.Filter(o.Fails, func(f failure) bool { return f.Key == failedT })
+		defer func() { o.Fails = append(earlier, o.Fails...) }()
 	}
 	if end != nil {
 		ofRun := text[:min(printed, len(text))]
-		o.output = outputOf(string(ofRun), "")
+		o.Output = outputOf(string(ofRun), "")
 		if cleanedUp > 0 {
 			failedInCleanup(&o, string(text[len(ofRun):min(cleanedUp, len(text))]))
 		}
@@ -234,14 +234,14 @@ func (p *processes) collect(a attempt, dir, status string, ended error) (o outco
 		p.raced(&o, string(ofRun))
 		return o
 	}
-	o.output = outputOf(string(text), string(crash))
+	o.Output = outputOf(string(text), string(crash))
 	switch {
 	case errors.Is(ended, errLate) && len(crash) == 0:
-		o.fails = append(o.fails, failure{timedOut, unknown, tooLong})
+		o.Fails = append(o.Fails, failure{Key: timedOut, At: unknown, Text: tooLong})
 	case errors.Is(ended, errSignal) && len(crash) == 0:
-		o.fails = append(o.fails, killedBy(strings.TrimPrefix(status, "signal: ")))
+		o.Fails = append(o.Fails, killedBy(strings.TrimPrefix(status, "signal: ")))
 	case bytes.HasPrefix(crash, []byte("SIGQUIT")): // Go's runtime prints all stacks, and exits
-		o.fails = append(o.fails, killedBy("quit"))
+		o.Fails = append(o.Fails, killedBy("quit"))
 	default:
 		p.crashed(&o, readClock(filepath.Join(dir, fileClock)), string(text), string(crash), status)
 	}
@@ -275,21 +275,21 @@ func copyFile(from, to string) error {
 // mostBuilds ends a test that names another package each time.
 const mostBuilds = 30
 
-// run runs an attempt in a child process, after the builds that it needs.
-func (p *processes) run(a attempt) (o outcome) {
-	defer func() { o.live, o.repeats, o.files = true, p.deterministic(), a.Files }()
+// Run runs an attempt in a child process, after the builds that it needs.
+func (p *processes) Run(a attempt) (o outcome) {
+	defer func() { o.Live, o.Repeats, o.Files = true, p.Deterministic(), a.Files }()
 	ctx := context.Background()
-	if !p.deadline.IsZero() {
-		limited, cancel := context.WithDeadline(ctx, p.deadline)
+	if !p.Deadline.IsZero() {
+		limited, cancel := context.WithDeadline(ctx, p.Deadline)
 		defer cancel()
 		ctx = limited
 	}
 	for range mostBuilds {
 		out := p.runOnce(a)
-		if out.script.unbuilt == nil {
+		if out.Script.Unbuilt == nil {
 			return out
 		}
-		built, err := out.script.unbuilt.Build(ctx)
+		built, err := out.Script.Unbuilt.Build(ctx)
 		if err != nil {
 			return failedWith(timedOut, unknown, tooLong)
 		} else if built.Error != "" {

@@ -13,20 +13,20 @@ import (
 
 // frame is one line of a stack.
 type frame struct {
-	fn   string // with the import path of its package
-	file string
-	line string
+	Fn   string // with the import path of its package
+	File string
+	Line string
 }
 
-func (f frame) at() string { return path.Base(f.file) + ":" + f.line }
+func (f frame) At() string { return path.Base(f.File) + ":" + f.Line }
 
 // String returns "payments.go:42 payments.(*Worker).handle".
-func (f frame) String() string { return f.at() + " " + f.fn[strings.LastIndexByte(f.fn, '/')+1:] }
+func (f frame) String() string { return f.At() + " " + f.Fn[strings.LastIndexByte(f.Fn, '/')+1:] }
 
 // goroutine is a goroutine in the text of a crash.
 type goroutine struct {
 	traceback.Goroutine
-	frames []frame // the last one is the go statement
+	Frames []frame // the last one is the go statement
 }
 
 // parseStacks reads the goroutines of a crash.
@@ -70,8 +70,8 @@ func panicFrames(text string) []frame {
 	if len(all) == 0 {
 		return nil
 	}
-	frames := all[0].frames
-	if i := slices.IndexFunc(frames, func(f frame) bool { return f.fn == "panic" }); i >= 0 {
+	frames := all[0].Frames
+	if i := slices.IndexFunc(frames, func(f frame) bool { return f.Fn == "panic" }); i >= 0 {
 		frames = frames[i+1:]
 	}
 	return frames
@@ -88,10 +88,10 @@ func callers() (all []frame) {
 	return all
 }
 
-func (g goroutine) waitsForLock() bool { return strings.HasPrefix(g.State, "sync.") }
+func (g goroutine) WaitsForLock() bool { return strings.HasPrefix(g.State, "sync.") }
 
-func (g goroutine) waitsForGroup() bool { return strings.HasPrefix(g.State, "sync.WaitGroup") }
+func (g goroutine) WaitsForGroup() bool { return strings.HasPrefix(g.State, "sync.WaitGroup") }
 
-func (g goroutine) waitsForChannel() bool {
+func (g goroutine) WaitsForChannel() bool {
 	return strings.HasPrefix(g.State, "chan ") || strings.HasPrefix(g.State, "select")
 }

@@ -88,7 +88,7 @@ func (c *Cluster) judgeStop() *exits.Warning {
 				}
 				_ = c.live.b.Do(meanwhile) // the loop notices the end of the run
 			}
-			stack = c.test.stacksBelow(c.mainGoroutine(o.stop.Machine))
+			stack = c.test.StacksBelow(c.mainGoroutine(o.stop.Machine))
 			return done()
 		}
 	}

@@ -120,11 +120,11 @@ func TestTheRuleForLoops(t *testing.T) {
 				fetchWait = 5 * clock.Second
 			}
 			_, _, o := try(t, Config{Topics: topics, Faults: NoFaults}, looping(row.work, fetchWait, row.wait))
-			if row.want == "" && len(o.fails) == 0 {
+			if row.want == "" && len(o.Fails) == 0 {
 				return
 			}
-			if row.want == "" || len(o.fails) != 1 || !regexp.MustCompile(row.want).MatchString(o.fails[0].Text) || time.Duration(o.fails[0].At) > row.by {
-				t.Errorf("want %q within %v, got %v", row.want, row.by, o.fails)
+			if row.want == "" || len(o.Fails) != 1 || !regexp.MustCompile(row.want).MatchString(o.Fails[0].Text) || time.Duration(o.Fails[0].At) > row.by {
+				t.Errorf("want %q within %v, got %v", row.want, row.by, o.Fails)
 			}
 		})
 	}
@@ -151,8 +151,8 @@ func TestALoopEndsARunOfLiveWhereverItWaits(t *testing.T) {
 		case <-time.After(2 * time.Minute):
 		}
 	})
-	if got := o.Mistakes[o.key()]; len(got) != 1 || got[0].Kind != "looping" {
-		t.Errorf("got %v", o.fails)
+	if got := o.Mistakes[o.Key()]; len(got) != 1 || got[0].Kind != "looping" {
+		t.Errorf("got %v", o.Fails)
 	}
 }
 
@@ -188,11 +188,11 @@ func TestACheckWaitsOnceMoreBeforeItReportsALoss(t *testing.T) {
 		t.Run(fmt.Sprint(row.sweep), func(t *testing.T) {
 			t.Parallel()
 			_, _, o := try(t, Config{Topics: orders, Faults: NoFaults, Limit: row.limit}, sweeps(row.sweep))
-			switch late := time.Duration(o.result.Virtual) - row.sweep; {
-			case row.want == "" && (len(o.fails) > 0 || late > time.Minute):
-				t.Errorf("the run ended %v after the sweep: %v", late, o.fails)
-			case row.want != "" && (len(o.fails) == 0 || !regexp.MustCompile(row.want).MatchString(o.printed(0).Text)):
-				t.Errorf("want %q, got %v", row.want, o.fails)
+			switch late := time.Duration(o.Result.Virtual) - row.sweep; {
+			case row.want == "" && (len(o.Fails) > 0 || late > time.Minute):
+				t.Errorf("the run ended %v after the sweep: %v", late, o.Fails)
+			case row.want != "" && (len(o.Fails) == 0 || !regexp.MustCompile(row.want).MatchString(o.Printed(0).Text)):
+				t.Errorf("want %q, got %v", row.want, o.Fails)
 			}
 		})
 	}
@@ -208,7 +208,7 @@ func TestAShrunkLossIsNotJustALateResult(t *testing.T) {
 		return sweeps(after)(c)
 	})
 	small, _ := shrinkRun(t, r, a, o)
-	if again := r.repeat(small, ""); o.key() == "" || again.key() != o.key() || small.Hasty || len(small.skip) != 1 {
-		t.Errorf("without the faults %v, %q has become %q", small.skip, o.key(), again.key())
+	if again := r.Repeat(small, ""); o.Key() == "" || again.Key() != o.Key() || small.Hasty || len(small.Skip) != 1 {
+		t.Errorf("without the faults %v, %q has become %q", small.Skip, o.Key(), again.Key())
 	}
 }

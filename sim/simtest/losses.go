@@ -26,9 +26,9 @@ func (c *Cluster) judgeLosses(r *run.Result) {
 	if slices.ContainsFunc(r.Risks, func(risk run.Risk) bool { return run.Allows(risk, r) }) {
 		permitted = permittedLoss
 	}
-	switch hasFailed := c.log.hasOwnFailure(); {
+	switch hasFailed := c.log.HasOwnFailure(); {
 	case r.OutsideModel:
-		c.log.fails, c.seen.Claims, c.seen.Broken, c.seen.Unchecked = nil, nil, "", true
+		c.log.Fails, c.seen.Claims, c.seen.Broken, c.seen.Unchecked = nil, nil, "", true
 		c.line("this run is not checked: a random crash overlapped another unclean shutdown, such as one of the test, and Kafka may then lose records")
 		return
 	case r.Lost > 0 && (c.cfg.Lossless || hasFailed || r.First() == run.LossRule):
@@ -53,11 +53,11 @@ func (c *Cluster) judgeLosses(r *run.Result) {
 			c.line("also unsafe, but not the cause of this loss: %v", risk)
 		}
 	}
-	loss, i := failure{losslessKey, clock.Instant(r.Virtual), text}, len(c.log.fails)
+	loss, i := failure{Key: losslessKey, At: clock.Instant(r.Virtual), Text: text}, len(c.log.Fails)
 	if c.cfg.Lossless && r.Lost > 0 && c.seen.Broken != "" { // a check of outputs cannot hold without these records
 		i = 0
 	}
-	c.log.fails = slices.Insert(c.log.fails, i, loss)
+	c.log.Fails = slices.Insert(c.log.Fails, i, loss)
 }
 
 // surveyServices notes how the services of a complete run have used the brokers.
@@ -75,7 +75,7 @@ func (c *Cluster) surveyServices() {
 		for _, b := range c.saw.Tap.AckedBatches() {
 			if slices.Contains(s.Machines, b.Machine) {
 				c.seen.LostWrites = append(c.seen.LostWrites, xslices.Map(s.LostWrites(c.brokers), func(x service.Situation) lostWrites {
-					return lostWrites{s.Name + ": " + x.Name, x.Round.Shifted(clock.Ms(b.Sent.Milliseconds()))}
+					return lostWrites{Name: s.Name + ": " + x.Name, Round: x.Round.Shifted(clock.Ms(b.Sent.Milliseconds()))}
 				})...)
 				break
 			}

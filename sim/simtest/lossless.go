@@ -14,27 +14,27 @@ import (
 func (r *runner) aimed(a attempt, o *outcome, isSample bool) (attempt, bool) {
 	d := o.Durability
 	isDue := isSample || d.Margin.Copies == 1
-	if !a.aims || r.isSingle || !isDue || a.plan.Mode != plan.Lossless || o.key() != "" || o.Skipped || !r.repeats() {
+	if !a.Aims || r.isSingle || !isDue || a.Plan.Mode != plan.Lossless || o.Key() != "" || o.Skipped || !r.repeats() {
 		return a, false
 	}
 	var ok bool
-	a.plan, ok = run.Aim(a.plan, d.Margin)
-	a.aims = false
+	a.Plan, ok = run.Aim(a.Plan, d.Margin)
+	a.Aims = false
 	return a, ok
 }
 
 // followUp returns the run that must pass, too, after one that has passed.
 func (x *executor) followUp(first *ran) (next *ran, ok bool) {
-	in := first.in
+	in := first.In
 	in.twice = false
-	in.attempt, ok = x.aimed(in.attempt, &first.outcome, first.in.twice || in.aimsAtMargin || in.want == "" && len(first.Durability.Risks) > 0)
-	return &ran{in: in}, ok && first.differs == ""
+	in.attempt, ok = x.aimed(in.attempt, &first.outcome, first.In.twice || in.aimsAtMargin || in.want == "" && len(first.Durability.Risks) > 0)
+	return &ran{In: in}, ok && first.Differs == ""
 }
 
 // takeFollowUp reports whether the run that has followed a pass replaces it. Otherwise it adds that run to the pass.
 func takeFollowUp(o, next *outcome) (replaces bool) {
-	if next.key() != "" {
-		return next.key() != clientLock
+	if next.Key() != "" {
+		return next.Key() != clientLock
 	}
 	if m := next.Durability.Margin; m.Copies > 0 {
 		o.Durability.Aimed, o.Durability.Margin.Copies = true, min(o.Durability.Margin.Copies, m.Copies)
@@ -44,20 +44,20 @@ func takeFollowUp(o, next *outcome) (replaces bool) {
 
 // durabilityTotals sums up the runs that have passed.
 type durabilityTotals struct {
-	copies int // the fewest; 0 if they are not known
-	aimed  int // runs
-	risks  []run.Risk
+	Copies int // the fewest; 0 if they are not known
+	Aimed  int // runs
+	Risks  []run.Risk
 }
 
 func (t *durabilityTotals) add(d durability) {
 	if n := d.Margin.Copies; n > 0 {
-		t.copies = min(cmp.Or(t.copies, n), n)
+		t.Copies = min(cmp.Or(t.Copies, n), n)
 	}
 	if d.Aimed {
-		t.aimed++
+		t.Aimed++
 	}
 	for _, risk := range d.Risks {
-		xslices.FindOrAdd(&t.risks, risk, func(known *run.Risk) bool { return known.Same(risk) })
+		xslices.FindOrAdd(&t.Risks, risk, func(known *run.Risk) bool { return known.Same(risk) })
 	}
 }
 

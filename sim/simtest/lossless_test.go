@@ -36,11 +36,11 @@ func produce(acks string) func(*Cluster) {
 // firstFailure runs seeds as Run does, and returns the first one that fails.
 func firstFailure(t *testing.T, cfg Config, fn func(*Cluster)) (*executor, *search.Outcome) {
 	t.Helper()
-	x := newRunner(t.Name(), cfg, fn).newExecutor(t)
+	x := newRunner(t.Name(), cfg, fn).NewExecutor(t)
 	for seed := range uint64(20) {
-		in := x.inputOf(seed)
-		in.aims = true
-		if o := x.Run(x.ctx, in.planned()); o.Failed() {
+		in := x.InputOf(seed)
+		in.Aims = true
+		if o := x.Run(x.Ctx, in.Planned()); o.Failed() {
 			return x, o
 		}
 	}
@@ -62,18 +62,18 @@ func TestUnsafeSettingsLoseRecordsWithFewFaults(t *testing.T) {
 	} {
 		t.Run(row.risk, func(t *testing.T) {
 			x, found := firstFailure(t, row.cfg, produce(row.acks))
-			small, _, how := x.shrink(found, x.repeatWhole)
-			o := x.repeat(small, "")
-			if o.key() != losslessKey || len(o.Durability.Risks) != 1 || o.Durability.Risks[0].Setting != row.risk || how.note != "" {
-				t.Fatalf("failures %v, risks %v, %+v", o.fails, o.Durability.Risks, how)
+			small, _, how := x.Shrink(found, x.RepeatWhole)
+			o := x.Repeat(small, "")
+			if o.Key() != losslessKey || len(o.Durability.Risks) != 1 || o.Durability.Risks[0].Setting != row.risk || how.Note != "" {
+				t.Fatalf("failures %v, risks %v, %+v", o.Fails, o.Durability.Risks, how)
 			}
-			if diff := cmp.Diff(row.needs, small.needs); diff != "" || len(small.plan.Faults) > row.most {
-				t.Errorf("settings: %s\nfaults:\n%v", diff, small.plan.Faults)
+			if diff := cmp.Diff(row.needs, small.Needs); diff != "" || len(small.Plan.Faults) > row.most {
+				t.Errorf("settings: %s\nfaults:\n%v", diff, small.Plan.Faults)
 			}
-			for i, f := range small.plan.Faults {
+			for i, f := range small.Plan.Faults {
 				less := small
-				less.plan.Faults = slices.Delete(slices.Clone(small.plan.Faults), i, i+1)
-				if o := x.repeat(less, ""); o.key() == losslessKey {
+				less.Plan.Faults = slices.Delete(slices.Clone(small.Plan.Faults), i, i+1)
+				if o := x.Repeat(less, ""); o.Key() == losslessKey {
 					t.Errorf("it also fails without %v", f)
 				}
 			}
@@ -85,22 +85,22 @@ func TestAPassStatesItsMarginOrTheLossesThatItAllows(t *testing.T) {
 	pass := func(cfg Config) durabilityTotals {
 		cfg.Seeds = 2
 		r := newRunner(t.Name(), cfg, produce("all"))
-		r.newExecutor(t).runAll()
-		return r.durability
+		r.NewExecutor(t).RunAll()
+		return r.Durability
 	}
-	if got := pass(lossless()); got.copies < 2 || got.aimed != 2 || got.risks != nil {
+	if got := pass(lossless()); got.Copies < 2 || got.Aimed != 2 || got.Risks != nil {
 		t.Errorf("a safe configuration has %+v", got)
 	}
 	budget := lossless(plan.MinISR, "1")
 	budget.Lossless = false
-	if got := pass(budget); got.aimed != 0 || len(got.risks) != 1 || got.risks[0].Fix != "min.insync.replicas=2" {
+	if got := pass(budget); got.Aimed != 0 || len(got.Risks) != 1 || got.Risks[0].Fix != "min.insync.replicas=2" {
 		t.Errorf("without Lossless, an unsafe configuration has %+v", got)
 	}
 }
 
 func TestNoSeedTurnsOffAFeature(t *testing.T) {
 	for seed := range uint64(60) {
-		p, err := Config{Topics: orders, Faults: []Faults{NoFaults, Budget, Unbounded}[seed%3]}.ofRun().plan(seed)
+		p, err := Config{Topics: orders, Faults: []Faults{NoFaults, Budget, Unbounded}[seed%3]}.ofRun().PlanOf(seed)
 		if err != nil || !p.ELR || p.Txn != 2 || slices.ContainsFunc(p.Settings, func(s plan.Setting) bool { return plan.ChangesGuarantees(s.Key) }) {
 			t.Fatalf("%v:\n%v", err, p)
 		}
@@ -128,11 +128,11 @@ func TestACrashOfTheTestBesideARandomOneIsNoFalseAlarm(t *testing.T) {
 		return o
 	}
 	const power, other = "power n1 for 1s", "power n3 for 1s"
-	if o := run("7.9s "+power, other); o.key() != "" || !o.result.OutsideModel {
-		t.Errorf("with one random crash: %v, %d records lost", o.fails, o.result.Lost)
+	if o := run("7.9s "+power, other); o.Key() != "" || !o.Result.OutsideModel {
+		t.Errorf("with one random crash: %v, %d records lost", o.Fails, o.Result.Lost)
 	}
-	if o := run("", power, other); o.key() != losslessKey {
-		t.Errorf("with both crashes from the test: %v, %d records lost", o.fails, o.result.Lost)
+	if o := run("", power, other); o.Key() != losslessKey {
+		t.Errorf("with both crashes from the test: %v, %d records lost", o.Fails, o.Result.Lost)
 	}
 }
 
@@ -149,8 +149,8 @@ func TestADiskErrorDuringAStartCountsAsACrash(t *testing.T) {
 		c.RunFor(time.Minute)
 		return nil
 	})
-	if o.key() != "" || o.result.Lost > 0 || o.result.Blackouts > 0 {
-		t.Errorf("%v, %d records lost in %d power failures", o.fails, o.result.Lost, o.result.Blackouts)
+	if o.Key() != "" || o.Result.Lost > 0 || o.Result.Blackouts > 0 {
+		t.Errorf("%v, %d records lost in %d power failures", o.Fails, o.Result.Lost, o.Result.Blackouts)
 	}
 }
 
@@ -177,22 +177,22 @@ func TestAStopDuringAStartCountsAsACrash(t *testing.T) {
 		})
 		return o
 	}
-	if o := run(steps, nil); o.key() != "" || o.result.Lost > 0 || o.result.Blackouts > 0 {
-		t.Errorf("random faults: %v, %d records lost in %d power failures", o.fails, o.result.Lost, o.result.Blackouts)
+	if o := run(steps, nil); o.Key() != "" || o.Result.Lost > 0 || o.Result.Blackouts > 0 {
+		t.Errorf("random faults: %v, %d records lost in %d power failures", o.Fails, o.Result.Lost, o.Result.Blackouts)
 	}
 	o := run(nil, steps)
-	if o.key() != losslessKey || strings.Contains(o.fails[0].Text, permittedLoss) {
-		t.Fatalf("the test's own faults: %v", o.fails)
+	if o.Key() != losslessKey || strings.Contains(o.Fails[0].Text, permittedLoss) {
+		t.Fatalf("the test's own faults: %v", o.Fails)
 	}
-	if w := o.result.Weaknesses; len(w) == 0 || w[0].Kind != weakness.InterruptedStart || w[0].Ranges == nil {
+	if w := o.Result.Weaknesses; len(w) == 0 || w[0].Kind != weakness.InterruptedStart || w[0].Ranges == nil {
 		t.Errorf("weaknesses: %+v", w)
 	}
 	var got []checks.Reason
-	for _, c := range o.result.AllowedLosses[0].Copies {
+	for _, c := range o.Result.AllowedLosses[0].Copies {
 		got = append(got, c.Left.Why)
 	}
-	if want := []checks.Reason{checks.LostPower, checks.StoppedDuringStart, checks.NotNeeded}; !slices.Equal(got, want) || o.result.AllowedLosses[0].Settings != "" {
-		t.Errorf("reasons %v, want %v and no setting: %v", got, want, o.result.AllowedLosses[0])
+	if want := []checks.Reason{checks.LostPower, checks.StoppedDuringStart, checks.NotNeeded}; !slices.Equal(got, want) || o.Result.AllowedLosses[0].Settings != "" {
+		t.Errorf("reasons %v, want %v and no setting: %v", got, want, o.Result.AllowedLosses[0])
 	}
 }
 
@@ -207,12 +207,12 @@ func TestParallelSeedsGiveTheSameResultsAndRepeatASample(t *testing.T) {
 			send(c)
 			c.RunFor(5 * time.Second)
 		})
-		x := r.newExecutor(t)
+		x := r.NewExecutor(t)
 		if parallel {
-			x.search.Jobs = 3
+			x.Search.Jobs = 3
 		}
-		x.runAll()
-		return runs, x.passText()
+		x.RunAll()
+		return runs, x.PassText()
 	}
 	runs, text := results(false)
 	total := 0
@@ -230,15 +230,15 @@ func TestALaterChangeOfTheTopicHidesNothing(t *testing.T) {
 		c.Calm()
 		c.Must(c.DeleteTopic("orders"))
 	})
-	if o := ranOf(found); o.key() != losslessKey || len(o.Durability.Risks) != 1 {
-		t.Errorf("with a deleted topic: %v, risks %v", o.fails, o.Durability.Risks)
+	if o := ranOf(found); o.Key() != losslessKey || len(o.Durability.Risks) != 1 {
+		t.Errorf("with a deleted topic: %v, risks %v", o.Fails, o.Durability.Risks)
 	}
 	_, _, o := try(t, Config{Topics: []Topic{{Name: "orders"}}}, func(c *Cluster) error {
 		send(c)
 		return c.SetTopicConfig("orders", plan.MinISR, "2")
 	})
-	if o.key() != "" || len(o.Durability.Risks) != 1 {
-		t.Errorf("with a raised min.insync.replicas: %v, risks %v", o.fails, o.Durability.Risks)
+	if o.Key() != "" || len(o.Durability.Risks) != 1 {
+		t.Errorf("with a raised min.insync.replicas: %v, risks %v", o.Fails, o.Durability.Risks)
 	}
 }
 
@@ -258,8 +258,8 @@ func TestOnlyTheCauseOfALossIsWanted(t *testing.T) {
 		c.Await(shop.Settled())
 	})
 	for text, want := range map[string]bool{"acks=1": true, plan.ELRFeature: false} {
-		if x.cfg.WantFailure = text; (&ranOf(found).outcome).isWanted(x.cfg) != want {
-			t.Errorf("%q is wanted: %t, in %v", text, !want, ranOf(found).fails)
+		if x.Config.WantFailure = text; (&ranOf(found).outcome).IsWanted(x.Config) != want {
+			t.Errorf("%q is wanted: %t, in %v", text, !want, ranOf(found).Fails)
 		}
 	}
 }
@@ -277,8 +277,8 @@ func TestLostOffsetCommitsFail(t *testing.T) {
 		produce("all")(c)
 	})
 	o := ranOf(found)
-	if risks := o.Durability.Risks; o.key() != losslessKey || len(risks) != 1 || !slices.Equal(risks[0].Topics, []string{"__consumer_offsets"}) {
-		t.Errorf("failures %v, risks %v", o.fails, risks)
+	if risks := o.Durability.Risks; o.Key() != losslessKey || len(risks) != 1 || !slices.Equal(risks[0].Topics, []string{"__consumer_offsets"}) {
+		t.Errorf("failures %v, risks %v", o.Fails, risks)
 	}
 }
 
@@ -286,7 +286,7 @@ func TestTheOnlyReplicaIsNotBlamedOnMinISR(t *testing.T) {
 	cfg := lossless()
 	cfg.Topics[0].Replicas = 1
 	x, found := firstFailure(t, cfg, produce("all"))
-	story := x.traced(t, ranOf(found).in.attempt, artifacts{Story: true}).story
+	story := x.Traced(t, ranOf(found).In.attempt, artifacts{Story: true}).Story
 	if !strings.Contains(story, "replication factor of 1") || strings.Contains(story, plan.MinISR) {
 		t.Error(story)
 	}

@@ -8,14 +8,14 @@ import (
 
 // tryLostWrites follows the seeds of a test without Config.Situations. Random faults seldom show what acks=1 loses.
 func (x *executor) tryLostWrites() {
-	hitsBrokers := x.cfg.Faults != noFaults && !x.cfg.Faults.sparesBrokers()
-	if x.cfg.Situations != "" || x.t.Failed() || !x.weakAcks || !hitsBrokers || x.seeds.Single || x.search.Replays || x.cfg.Engine != nil {
+	hitsBrokers := x.Config.Faults != noFaults && !x.Config.Faults.SparesBrokers()
+	if x.Config.Situations != "" || x.t.Failed() || !x.weakAcks || !hitsBrokers || x.Seeds.Single || x.Search.Replays || x.Config.Engine != nil {
 		return
 	}
-	calm := x.inputOf(x.firstSeed).withRound(coverage.WithoutFaults, nil)
-	if ranOf(x.search.Last).in.name != calm.name { // see tryWithoutFaults
-		x.search.Try(calm.planned())
+	calm := x.InputOf(x.firstSeed).withRound(coverage.WithoutFaults, nil)
+	if ranOf(x.Search.Last).In.name != calm.name { // see tryWithoutFaults
+		x.Search.Try(calm.Planned())
 	}
-	list := ranOf(x.search.Last).LostWrites
-	x.search.Try(xslices.Map(list, func(w lostWrites) search.Attempt { return calm.withRound(w.Name, w.Round).planned() })...)
+	list := ranOf(x.Search.Last).LostWrites
+	x.Search.Try(xslices.Map(list, func(w lostWrites) search.Attempt { return calm.withRound(w.Name, w.Round).Planned() })...)
 }

@@ -49,57 +49,57 @@ const (
 	noteEnd      noteKind = "end"      // the run is complete, and its output has this size
 )
 
-// apply adds a note.
-func (j *journal) apply(n note) {
+// Apply adds a note.
+func (j *journal) Apply(n note) {
 	switch n.Kind {
 	case noteCall:
-		j.script.calls = append(j.script.calls, methodCall{n.At, n.Text})
+		j.Script.Calls = append(j.Script.Calls, methodCall{n.At, n.Text})
 	case noteLine:
-		j.lines = append(j.lines, n.Text)
+		j.Lines = append(j.Lines, n.Text)
 	case noteFail:
-		j.fails = slices.Insert(j.fails, j.placeOf(n.Key), failure{n.Key, n.At, n.Text})
+		j.Fails = slices.Insert(j.Fails, j.PlaceOf(n.Key), failure{n.Key, n.At, n.Text})
 	case noteOutside:
-		j.outside = xslices.AppendNew(j.outside, n.Text)
+		j.Outside = xslices.AppendNew(j.Outside, n.Text)
 	case noteStart:
-		j.starts, j.restored = j.starts+1, xslices.Union(j.restored, n.Variables)
+		j.Starts, j.Restored = j.Starts+1, xslices.Union(j.Restored, n.Variables)
 	case noteRestore:
-		j.restored = xslices.Union(j.restored, n.Variables)
+		j.Restored = xslices.Union(j.Restored, n.Variables)
 	case noteBuild:
-		j.script.unbuilt = n.Build
+		j.Script.Unbuilt = n.Build
 	case noteOwn:
-		j.script.count++
+		j.Script.Count++
 	case noteFault:
-		known := len(j.script.story)
-		j.script.story.Add(n.At, n.Own, n.Text, n.Nodes)
-		if n.Own >= 0 && len(j.script.story) > known {
-			j.script.tally = append(j.script.tally, n.Fault)
+		known := len(j.Script.Story)
+		j.Script.Story.Add(n.At, n.Own, n.Text, n.Nodes)
+		if n.Own >= 0 && len(j.Script.Story) > known {
+			j.Script.Tally = append(j.Script.Tally, n.Fault)
 		}
 	case noteStep:
-		j.script.steps = append(j.script.steps, *n.Step)
+		j.Script.Steps = append(j.Script.Steps, *n.Step)
 	case notePhase:
-		j.script.repeated = append(j.script.repeated, n.Faults...)
+		j.Script.Repeated = append(j.Script.Repeated, n.Faults...)
 	case noteSuspect:
-		if !j.hasOwnFailure() {
-			j.script.suspects = append(j.script.suspects, promise.Fault{At: n.At, Text: n.Text})
+		if !j.HasOwnFailure() {
+			j.Script.Suspects = append(j.Script.Suspects, promise.Fault{At: n.At, Text: n.Text})
 		}
 	case noteInstance:
-		if j.script.instances == nil {
-			j.script.instances = map[string][]string{}
+		if j.Script.Instances == nil {
+			j.Script.Instances = map[string][]string{}
 		}
-		j.script.instances[n.Text] = xslices.AppendNew(j.script.instances[n.Text], n.Nodes[0])
+		j.Script.Instances[n.Text] = xslices.AppendNew(j.Script.Instances[n.Text], n.Nodes[0])
 	case noteSize:
-		j.script.sizes = append(j.script.sizes, size{n.Text, n.Size})
+		j.Script.Sizes = append(j.Script.Sizes, size{n.Text, n.Size})
 	}
 }
 
 // journal is what the notes of a run add up to.
 type journal struct {
-	script   script
-	fails    []failure // the first one determines the verdict
-	lines    []string  // written by Logf
-	outside  []string  // the addresses of real servers
-	starts   int       // of the processes of services
-	restored []string  // the package variables that a probe has restored
+	Script   script
+	Fails    []failure // the first one determines the verdict
+	Lines    []string  // written by Logf
+	Outside  []string  // the addresses of real servers
+	Starts   int       // of the processes of services
+	Restored []string  // the package variables that a probe has restored
 }
 
 // summary is the part of an outcome that the notes before it do not have.
@@ -112,26 +112,26 @@ type summary struct {
 	Restricted                       []run.Restriction
 }
 
-// placeOf returns the index at which a new failure belongs. Those of Kafka come last, so that they hide no other one.
-func (j *journal) placeOf(key string) int {
-	if i := slices.IndexFunc(j.fails, isKafkas); i >= 0 && !isKafkas(failure{Key: key}) {
+// PlaceOf returns the index at which a new failure belongs. Those of Kafka come last, so that they hide no other one.
+func (j *journal) PlaceOf(key string) int {
+	if i := slices.IndexFunc(j.Fails, isKafkas); i >= 0 && !isKafkas(failure{Key: key}) {
 		return i
 	}
-	return len(j.fails)
+	return len(j.Fails)
 }
 
-// hasOwnFailure reports whether the run has a failure for which Kafka is not to blame.
-func (j *journal) hasOwnFailure() bool { return j.placeOf("") > 0 }
+// HasOwnFailure reports whether the run has a failure for which Kafka is not to blame.
+func (j *journal) HasOwnFailure() bool { return j.PlaceOf("") > 0 }
 
-// summary returns that of a complete run.
-func (o *outcome) summary() *summary {
-	res := &o.result
-	return &summary{Seen: o.seen, Fails: o.fails, Hash: res.Hash, Events: res.Events, Acked: res.Acked, Delivered: res.Delivered, Faults: res.Faults,
+// Summary returns that of a complete run.
+func (o *outcome) Summary() *summary {
+	res := &o.Result
+	return &summary{Seen: o.seen, Fails: o.Fails, Hash: res.Hash, Events: res.Events, Acked: res.Acked, Delivered: res.Delivered, Faults: res.Faults,
 		Virtual: res.Virtual, Restricted: res.Restricted}
 }
 
-// finish adds the summary to an outcome.
-func (o *outcome) finish(s *summary) {
-	o.seen, o.fails = s.Seen, s.Fails
-	o.result = run.Result{Hash: s.Hash, Events: s.Events, Acked: s.Acked, Delivered: s.Delivered, Faults: s.Faults, Virtual: s.Virtual, Restricted: s.Restricted}
+// Finish adds the summary to an outcome.
+func (o *outcome) Finish(s *summary) {
+	o.seen, o.Fails = s.Seen, s.Fails
+	o.Result = run.Result{Hash: s.Hash, Events: s.Events, Acked: s.Acked, Delivered: s.Delivered, Faults: s.Faults, Virtual: s.Virtual, Restricted: s.Restricted}
 }

@@ -20,7 +20,7 @@ func (c *Cluster) observe() sequence.Run {
 	r.Exits, r.Surroundings.Crashes = c.exits()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	r.Faults, r.Log, r.Changed = c.log.script.story, slices.Clone(c.faultLog), c.changed > c.calmed
+	r.Faults, r.Log, r.Changed = c.log.Script.Story, slices.Clone(c.faultLog), c.changed > c.calmed
 	logs := c.effects
 	r.Effects = func() []promise.Effect { return slices.Concat(xslices.Map(logs, (*Effects).all)...) }
 	r.NewResult = func(machine string) (last time.Duration) {

@@ -24,23 +24,23 @@ import (
 type outcome struct {
 	journal
 	seen
-	result run.Result
-	output []string // what the test and its services printed
+	Result run.Result
+	Output []string // what the test and its services printed
 
-	live, repeats bool      // the run was one of Live; a second one would be the same
-	files         artifacts // that a child process has written
-	finding       bool      // Kafka is to blame for the failure, and no design avoids it
+	Live, Repeats bool      // the run was one of Live; a second one would be the same
+	Files         artifacts // that a child process has written
+	Finding       bool      // Kafka is to blame for the failure, and no design avoids it
 
-	story         string         // what led to the failure, if artifacts.Story asks for it
+	Story         string         // what led to the failure, if artifacts.Story asks for it
 	faultsInStory promise.Faults // those that story shows
-	leading       explain.Story  // the events of story, if that is about the first failure
+	Leading       explain.Story  // the events of story, if that is about the first failure
 
-	aims  []aim    // with options.RecordsSteps
-	pairs []uint64 // of faults and the steps that they hit, as coverage for the fuzzer
+	Aims  []aim    // with options.RecordsSteps
+	Pairs []uint64 // of faults and the steps that they hit, as coverage for the fuzzer
 
-	panicked any       // the value, if the function has panicked in this process
-	frames   []frame   // of the panic that has ended a child process
-	blocked  goroutine // that has stopped virtual time there
+	Panicked any       // the value, if the function has panicked in this process
+	Frames   []frame   // of the panic that has ended a child process
+	Blocked  goroutine // that has stopped virtual time there
 }
 
 // seen is what a complete run tells its verdict and the search. A child process writes it as JSON.
@@ -155,37 +155,37 @@ type lostWrites struct {
 	Round service.Round
 }
 
-func (o *outcome) key() string {
-	if len(o.fails) == 0 {
+func (o *outcome) Key() string {
+	if len(o.Fails) == 0 {
 		return ""
 	}
-	return o.fails[0].Key
+	return o.Fails[0].Key
 }
 
-func (o *outcome) keys() (list []string) {
-	for _, f := range o.fails {
+func (o *outcome) Keys() (list []string) {
+	for _, f := range o.Fails {
 		list = xslices.AppendNew(list, f.Key)
 	}
 	return list
 }
 
-// struck returns the faults of the report, without the lines that end faults.
-func (o *outcome) struck() promise.Faults {
-	return xslices.Filter(o.script.story, func(e promise.Fault) bool { return e.Own >= 0 })
+// Struck returns the faults of the report, without the lines that end faults.
+func (o *outcome) Struck() promise.Faults {
+	return xslices.Filter(o.Script.Story, func(e promise.Fault) bool { return e.Own >= 0 })
 }
 
-// endsTest reports whether a run is neither repeated nor shrunk, and no further seed runs. Each of these runs would
+// EndsTest reports whether a run is neither repeated nor shrunk, and no further seed runs. Each of these runs would
 // wait for the same real time again, or has an end that its seed does not determine.
-func (o *outcome) endsTest() bool {
-	key := o.key()
-	isSticky := key == failedT && !o.live // the testing.T stays failed
+func (o *outcome) EndsTest() bool {
+	key := o.Key()
+	isSticky := key == failedT && !o.Live // the testing.T stays failed
 	return isSticky || key == cClient || key == unsimulated || key == noProcess || key == timedOut || key == frozenKey || strings.HasPrefix(key, frozenKey+" ")
 }
 
-// isWanted reports whether a run has the failure that the test expects.
-func (o *outcome) isWanted(c config) bool {
-	for i, f := range o.fails {
-		if o.isPartOfFirst(i) && c.wants(o.printed(i).Text, o.codesOf(f)...) {
+// IsWanted reports whether a run has the failure that the test expects.
+func (o *outcome) IsWanted(c config) bool {
+	for i, f := range o.Fails {
+		if o.isPartOfFirst(i) && c.Wants(o.Printed(i).Text, o.codesOf(f)...) {
 			return true
 		}
 	}
@@ -195,45 +195,45 @@ func (o *outcome) isWanted(c config) bool {
 // isPartOfFirst reports whether the failure with an index belongs to the first. A loss and the check that it fails are one
 // failure, in either order.
 func (o *outcome) isPartOfFirst(i int) bool {
-	return i == 0 || o.fails[i].Key == losslessKey || o.followsLoss(i)
+	return i == 0 || o.Fails[i].Key == losslessKey || o.FollowsLoss(i)
 }
 
-// followsLoss reports whether the failure with an index is a check of outputs in a run that has lost their input.
-func (o *outcome) followsLoss(i int) bool { return i == 1 && o.key() == losslessKey && o.Broken != "" }
+// FollowsLoss reports whether the failure with an index is a check of outputs in a run that has lost their input.
+func (o *outcome) FollowsLoss(i int) bool { return i == 1 && o.Key() == losslessKey && o.Broken != "" }
 
 // differ describes the difference between two runs of one attempt, or returns "".
 func differ(a, b *outcome) string {
-	if n := b.CutShort; n > 0 && n <= len(a.script.calls) && slices.Equal(a.script.calls[:n], b.script.calls[:n]) {
+	if n := b.CutShort; n > 0 && n <= len(a.Script.Calls) && slices.Equal(a.Script.Calls[:n], b.Script.Calls[:n]) {
 		return "" // a has waited longer
 	}
-	sameEvents := a.result.Hash == b.result.Hash && a.result.Events == b.result.Events
+	sameEvents := a.Result.Hash == b.Result.Hash && a.Result.Events == b.Result.Events
 	if a.Screened != b.Screened { // the final checks take different times
 		sameEvents = a.Returned == b.Returned
 	}
-	if sameEvents && a.key() == b.key() && slices.Equal(a.script.calls, b.script.calls) {
+	if sameEvents && a.Key() == b.Key() && slices.Equal(a.Script.Calls, b.Script.Calls) {
 		return ""
 	}
-	s := engineLimits(a.result.Plan.Engine, a.result.Notes) + "the test is not deterministic: two runs with one seed differ, so a failure cannot be replayed"
+	s := engineLimits(a.Result.Plan.Engine, a.Result.Notes) + "the test is not deterministic: two runs with one seed differ, so a failure cannot be replayed"
 	n := 0
-	for n < len(a.script.calls) && n < len(b.script.calls) && a.script.calls[n] == b.script.calls[n] {
+	for n < len(a.Script.Calls) && n < len(b.Script.Calls) && a.Script.Calls[n] == b.Script.Calls[n] {
 		n++
 	}
 	call := func(o *outcome) string {
-		if n < len(o.script.calls) {
-			return o.script.calls[n].String()
+		if n < len(o.Script.Calls) {
+			return o.Script.Calls[n].String()
 		}
 		return "no further call"
 	}
 	same, reasons := "Does a variable outside the function keep state from the previous run?",
 		"The function must depend only on the seed: no map iteration order, no real clock, no math/rand (use Cluster.Rand), no goroutine,\n"+
 			"and no variable outside the function that keeps state from the previous run. A service with a real database needs try.Test."
-	if a.live {
+	if a.Live {
 		same = "Does the function or a service use something outside the simulation: a real socket, a file that another run has changed,\n" +
 			"another process, or a goroutine that was started before the run?"
 		reasons = same
 	}
-	if n == len(a.script.calls) && n == len(b.script.calls) {
-		return s + fmt.Sprintf(": all %d calls of the function were the same, but the trace hashes are %#016x and %#016x (%q, %q).\n%s", n, a.result.Hash, b.result.Hash, a.key(), b.key(), same)
+	if n == len(a.Script.Calls) && n == len(b.Script.Calls) {
+		return s + fmt.Sprintf(": all %d calls of the function were the same, but the trace hashes are %#016x and %#016x (%q, %q).\n%s", n, a.Result.Hash, b.Result.Hash, a.Key(), b.Key(), same)
 	}
 	return s + fmt.Sprintf(". Call %d of the function was\n  %s\nin the first and\n  %s\nin the second.\n%s", n+1, call(a), call(b), reasons)
 }

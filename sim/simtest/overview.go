@@ -38,7 +38,7 @@ func (r *runner) showRun(in input, o *outcome, state overview.State) {
 	if !gotest.KeepsArtifacts() {
 		return
 	}
-	x := overview.Run{Name: cmp.Or(in.name, coverage.WithoutFaults), State: state, Faults: overview.StepsOf(o.struck()), Exits: xslices.Count(o.Repaired.Exits, exits.Exit.Counts), Standstill: o.Stood}
+	x := overview.Run{Name: cmp.Or(in.name, coverage.WithoutFaults), State: state, Faults: overview.StepsOf(o.Struck()), Exits: xslices.Count(o.Repaired.Exits, exits.Exit.Counts), Standstill: o.Stood}
 	x.Command = r.replayLine(in)
 	for _, c := range o.Claims {
 		x.Checked = max(x.Checked, c.Records.Checked)
@@ -46,10 +46,10 @@ func (r *runner) showRun(in input, o *outcome, state overview.State) {
 	switch {
 	case o.Skipped:
 		x.Why = "its run was skipped"
-	case o.key() != "":
-		x.Why, _ = promise.Lines(o.fails[0].Text)
-	case o.unchecked() != "":
-		x.State, x.Why = overview.Unchecked, o.unchecked()
+	case o.Key() != "":
+		x.Why, _ = promise.Lines(o.Fails[0].Text)
+	case o.WhyUnchecked() != "":
+		x.State, x.Why = overview.Unchecked, o.WhyUnchecked()
 	}
 	r.shown.AddRun(x)
 }
@@ -60,23 +60,23 @@ func (r *runner) showFailure(in input, o *outcome, state overview.State, timelin
 		return
 	}
 	r.showRun(in, o, state)
-	s := overview.StoryOfText(o.fails[0].Text + "\n" + o.story)
-	if told := cmp.Or(o.Briefs[o.fails[0].Text].Told, o.Told); told != nil && strings.Contains(s.Headline, told.Headline) { // the function may have failed before its promise did
+	s := overview.StoryOfText(o.Fails[0].Text + "\n" + o.Story)
+	if told := cmp.Or(o.Briefs[o.Fails[0].Text].Told, o.Told); told != nil && strings.Contains(s.Headline, told.Headline) { // the function may have failed before its promise did
 		headline := s.Headline // it begins with the line of the test
 		s = *told
 		s.Headline = headline
 	} else {
-		if l := o.leading; len(l.Steps) > 0 && exists(timeline) { // the page shows the steps of the timeline
-			s = overview.StoryOfText(o.fails[0].Text)
+		if l := o.Leading; len(l.Steps) > 0 && exists(timeline) { // the page shows the steps of the timeline
+			s = overview.StoryOfText(o.Fails[0].Text)
 			s.Cause, s.Should = l.Why, l.Should
 		}
-		s.Kind, s.Subject = string(promise.NotWorking), o.key()
+		s.Kind, s.Subject = string(promise.NotWorking), o.Key()
 	}
-	s.Warning, s.Rows, s.Promise = state == overview.Warned, []string{cmp.Or(in.name, coverage.WithoutFaults)}, cmp.Or(o.BrokenClaim, checkOf(o.key()))
-	s.AddText("Further failures", xslices.Map(o.fails[1:], failure.String)...)
-	s.AddText("Faults", o.faults(0, 0))
+	s.Warning, s.Rows, s.Promise = state == overview.Warned, []string{cmp.Or(in.name, coverage.WithoutFaults)}, cmp.Or(o.BrokenClaim, checkOf(o.Key()))
+	s.AddText("Further failures", xslices.Map(o.Fails[1:], failure.String)...)
+	s.AddText("Faults", o.Faults(0, 0))
 	s.AddText("Stacks", o.Stack...)
-	s.AddText("Output", slices.Concat(o.Ends, o.lines, o.output[max(0, len(o.output)-fewLines):])...)
+	s.AddText("Output", slices.Concat(o.Ends, o.Lines, o.Output[max(0, len(o.Output)-fewLines):])...)
 	s.AddCommand("Replay", r.replayLine(in))
 	html, _ := os.ReadFile(timeline)
 	s.SetTimeline(html)
@@ -98,13 +98,13 @@ func checkOf(key string) string {
 
 // warnOfFailed adds the warning of a failed run that does not fail the test, and returns its text. It repeats that run for its timeline.
 func (r *runner) warnOfFailed(t testing.TB, in input, o *outcome, w report.Warning) string {
-	r.warnings = append(r.warnings, w)
+	r.Warnings = append(r.Warnings, w)
 	if gotest.KeepsArtifacts() {
-		files := r.files(t, in.plan.Seed, in.variables())
+		files := r.files(t, in.Plan.Seed, in.Variables())
 		if r.repeats() && r.shown.HasRoom(true) {
-			r.traced(t, in.attempt, files) // the page says so if a story has no timeline
+			r.Traced(t, in.attempt, files) // the page says so if a story has no timeline
 		}
-		r.showFailure(in, o, overview.Warned, cmp.Or(o.files.Page, files.Page))
+		r.showFailure(in, o, overview.Warned, cmp.Or(o.Files.Page, files.Page))
 	}
 	return w.Lines("").String()
 }
@@ -123,12 +123,12 @@ func (x *executor) writePage(t testing.TB) {
 		return
 	}
 	page := x.overview()
-	if x.search.Situations != nil {
+	if x.Search.Situations != nil {
 		x.addSituations(&page)
 	}
 	file := filepath.Join(t.ArtifactDir(), overview.FileName)
-	if x.call > 1 {
-		file = fmt.Sprintf("%s-%d.html", strings.TrimSuffix(file, ".html"), x.call)
+	if x.Call > 1 {
+		file = fmt.Sprintf("%s-%d.html", strings.TrimSuffix(file, ".html"), x.Call)
 	}
 	html, err := page.HTML()
 	if err == nil {
@@ -142,7 +142,7 @@ func (x *executor) writePage(t testing.TB) {
 }
 
 func (x *executor) overview() overview.Trial {
-	page := overview.Trial{Title: x.name, Facts: []string{"go test"}, Result: x.result(true), Evidence: x.shown}
+	page := overview.Trial{Title: x.Name, Facts: []string{"go test"}, Result: x.result(true), Evidence: x.shown}
 	for _, c := range xslices.Filter(x.claims, func(c claim) bool { return c.Kind == ofPromise }) {
 		page.Account = append(page.Account, *x.account.Of(c.Name))
 	}
@@ -156,7 +156,7 @@ func (x *executor) overview() overview.Trial {
 
 // addSituations adds them to a page. Those without a run get their commands, too.
 func (x *executor) addSituations(page *overview.Trial) {
-	s := x.search.Situations
+	s := x.Search.Situations
 	page.Map, page.Situations = s.Map, s.Coverage
 	page.Planned = xslices.Map(s.Selected(), func(listed service.Situation) string { return listed.Name })
 	for _, listed := range s.Coverage.With(service.NotTried) {

@@ -17,7 +17,7 @@ import (
 func (c *Cluster) hasHadFaults() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return slices.ContainsFunc(c.log.script.story, func(f promise.Fault) bool { return f.Own >= 0 })
+	return slices.ContainsFunc(c.log.Script.Story, func(f promise.Fault) bool { return f.Own >= 0 })
 }
 
 // measurePace follows a check whose promise holds. Only the effects of services count, because a test may copy others at its end.

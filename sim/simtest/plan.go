@@ -14,39 +14,39 @@ import (
 	"trial/sim/internal/gotest"
 )
 
-// runAll runs what the config and the environment select, and gives the test its verdict.
-func (x *executor) runAll() {
-	t, s := x.t, x.search
+// RunAll runs what the config and the environment select, and gives the test its verdict.
+func (x *executor) RunAll() {
+	t, s := x.t, x.Search
 	t.Helper()
-	if err := x.cfg.check(); err != nil {
+	if err := x.Config.Check(); err != nil {
 		t.Fatal(err)
 	}
-	x.seeds = selectSeeds(t, x.cfg)
+	x.Seeds = selectSeeds(t, x.Config)
 	x.planReplayOrKept()
 	if !s.Replays {
-		x.planRuns()
+		x.PlanRuns()
 	}
 	if end := gotest.EndOfRuns(t); !end.IsZero() {
-		ctx, cancel := context.WithDeadlineCause(x.ctx, end, search.ErrBudget)
+		ctx, cancel := context.WithDeadlineCause(x.Ctx, end, search.ErrBudget)
 		defer cancel()
-		x.ctx = ctx
+		x.Ctx = ctx
 	}
 	x.drive(func() {
-		s.Run(x.ctx)
+		s.Run(x.Ctx)
 		x.tryWithoutFaults()
 		x.tryLostWrites()
 	})
 	if s.Misnamed != "" {
 		t.Fatalf("Config.Situations: no fault scenario %q applies to these services; to list the names, use simtest.AllSituations and go test -v", s.Misnamed)
 	}
-	hasManySeeds := x.passes >= coverage.EnoughRounds && (s.Seeds.Count >= coverage.EnoughRounds || s.Seeds.For > 0)
-	if x.cfg.mayKill() && hasManySeeds && x.hasServices && s.Situations == nil {
+	hasManySeeds := x.Passes >= coverage.EnoughRounds && (s.Seeds.Count >= coverage.EnoughRounds || s.Seeds.For > 0)
+	if x.Config.MayKill() && hasManySeeds && x.hasServices && s.Situations == nil {
 		s.ExpectKill()
 	}
 	if note := s.Unfit(); note != "" {
 		t.Log("note: " + note)
 	}
-	x.conclude()
+	x.Conclude()
 	if x.drawsFaults && !t.Failed() && !x.found {
 		x.printWarning(t, "this pass does not prove a fix, because SIM_SEED selects different faults after Trial or the test changes; run the whole test")
 	}
@@ -55,65 +55,65 @@ func (x *executor) runAll() {
 // tryWithoutFaults follows the seeds, unless a fault-free run has already passed. Faults can hide a bug, as when a restart ends a
 // Pause that the service has forgotten. The faults of Config.Plan stay, because the function may wait for them.
 func (x *executor) tryWithoutFaults() {
-	s := x.search
-	isNeedless := s.Calm != nil || x.passedWithoutFaults || x.cfg.Faults == noFaults || x.cfg.realBrokers() && !x.hasServices
-	if isNeedless || x.t.Failed() || x.passes == 0 || x.seeds.Single || s.Replays || x.cfg.scenarios != nil {
+	s := x.Search
+	isNeedless := s.Calm != nil || x.passedWithoutFaults || x.Config.Faults == noFaults || x.Config.RealBrokers() && !x.hasServices
+	if isNeedless || x.t.Failed() || x.Passes == 0 || x.Seeds.Single || s.Replays || x.Config.Scenarios != nil {
 		return
 	}
-	calm := x.inputOf(x.firstSeed)
-	isDrawn := x.cfg.keepsDrawnFaults(calm.plan)
+	calm := x.InputOf(x.firstSeed)
+	isDrawn := x.Config.KeepsDrawnFaults(calm.Plan)
 	calm = calm.withRound(coverage.WithoutFaults, nil)
 	if !isDrawn {
-		written, _ := x.cfg.planWith(x.firstSeed, func(p *plan.Plan) { p.Faults = nil })
-		calm.plan.Faults = written.Faults
+		written, _ := x.Config.PlanWith(x.firstSeed, func(p *plan.Plan) { p.Faults = nil })
+		calm.Plan.Faults = written.Faults
 	}
-	underFaults, complete, weak := x.passes, x.complete, x.weak
-	s.Try(calm.planned())
-	x.passes, x.complete, x.weak = underFaults, complete, weak // it must not make up for seeds that were skipped or too few
+	underFaults, complete, weak := x.Passes, x.Complete, x.weak
+	s.Try(calm.Planned())
+	x.Passes, x.Complete, x.weak = underFaults, complete, weak // it must not make up for seeds that were skipped or too few
 }
 
 // planReplayOrKept plans the run of a replay line, or else the kept failures.
 func (x *executor) planReplayOrKept() {
-	p := &x.search.Plan
+	p := &x.Search.Plan
 	x.t.Helper()
 	in, replays := x.replayed(x.t)
-	in.twice, x.drawsFaults = true, x.seeds.Single && !replays && !x.cfg.drawsNoFaults()
+	in.twice, x.drawsFaults = true, x.Seeds.Single && !replays && !x.Config.DrawsNoFaults()
 	if replays {
-		p.Replays, p.Given, p.Baseline = true, in.shrunk(), false
-		p.Seeds = search.Seeds{Count: 1, Least: 1, Draw: func(int) search.Attempt { return x.withWindow(in).planned() }}
-	} else if !x.seeds.Single && !x.cfg.selection().HasOnlyNames() {
+		p.Replays, p.Given, p.Baseline = true, in.Shrunk(), false
+		p.Seeds = search.Seeds{Count: 1, Least: 1, Draw: func(int) search.Attempt { return x.withWindow(in).Planned() }}
+	} else if !x.Seeds.Single && !x.Config.Selection().HasOnlyNames() {
 		p.Kept = x.keptFailures()
 	}
 	// A failure that needs no fault must not hide among the accepted ones.
 	accepts := slices.ContainsFunc(p.Mistakes.Accepted(), func(e baseline.Entry) bool { return !e.FailsNoRun() })
-	if (accepts || p.KeepGoing) && !replays && x.cfg.scenarios == nil {
-		p.Calm = new(x.inputOf(x.seeds.Seed(0)).withRound(coverage.WithoutFaults, nil).planned())
+	if (accepts || p.KeepGoing) && !replays && x.Config.Scenarios == nil {
+		p.Calm = new(x.InputOf(x.Seeds.Seed(0)).withRound(coverage.WithoutFaults, nil).Planned())
 	}
 }
 
-// planRuns plans the situations and the seeds.
-func (x *executor) planRuns() {
-	p, s := &x.search.Plan, x.seeds
+// PlanRuns plans the situations and the seeds.
+func (x *executor) PlanRuns() {
+	p, s := &x.Search.Plan, x.Seeds
 	x.t.Helper()
 	s.MustFit(x.t, time.Duration(buildTime.Load()))
 	if s.Time > 0 {
 		s.Count = gotest.ShortSeeds
 	}
-	p.Seed, p.Selection = s.Seed(0), x.cfg.selection()
-	p.MayKill = x.cfg.live && x.repeats() && (len(p.Selection) > 0 || x.cfg.mayKill() && !s.Single)
+	p.Seed, p.Selection = s.Seed(0), x.Config.Selection()
+	p.MayKill = x.Config.Live && x.repeats() && (len(p.Selection) > 0 || x.Config.MayKill() && !s.Single)
 	p.Seeds = search.Seeds{Count: s.Count, Least: s.Count, For: s.Time, Draw: func(i int) search.Attempt {
-		in := x.asSeed(x.inputOf(s.Seed(i)), i)
+		in := x.asSeed(x.InputOf(s.Seed(i)), i)
 		in.isLast = i == min(s.Count, firstSeeds)-1
-		return in.planned()
+		return in.Planned()
 	}}
 	if len(p.Selection) == 0 {
 		return
 	}
-	x.base = x.inputOf(p.Seed)
+	x.base = x.InputOf(p.Seed)
 	calm := x.base.withRound(coverage.WithoutFaults, nil)
 	calm.twice = true
-	p.Calm, p.Seeds.Least = new(calm.planned()), 0
-	if x.cfg.Faults == noFaults {
+	p.Calm, p.Seeds.Least = new(calm.Planned()), 0
+	if x.Config.Faults == noFaults {
 		p.Seeds = search.Seeds{}
 	}
 }

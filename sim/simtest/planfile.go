@@ -31,47 +31,47 @@ const (
 	repeatLine   = "faults repeat"  // see attempt.repeatsFaults
 )
 
-// text formats the attempt as a plan file, with the failure report as comments at the
+// Text formats the attempt as a plan file, with the failure report as comments at the
 // top.
-func (a attempt) text(story string) string {
+func (a attempt) Text(story string) string {
 	var b strings.Builder
 	b.WriteString(gotest.Comment(story))
 	for _, l := range a.choices() {
 		b.WriteString(l + "\n")
 	}
-	b.WriteString(a.plan.String())
+	b.WriteString(a.Plan.String())
 	return b.String()
 }
 
 // choices returns the lines for the parts of the attempt beside its plan.
 func (a attempt) choices() (lines []string) {
-	if len(a.skip) > 0 {
+	if len(a.Skip) > 0 {
 		l := withoutKey
-		for _, n := range slices.Sorted(slices.Values(a.skip)) {
+		for _, n := range slices.Sorted(slices.Values(a.Skip)) {
 			l += " " + strconv.Itoa(n)
 		}
 		lines = append(lines, l)
 	}
-	for _, z := range a.sizes {
-		lines = append(lines, fmt.Sprintf("%s %d", z.what, z.n))
+	for _, z := range a.Sizes {
+		lines = append(lines, fmt.Sprintf("%s %d", z.What, z.N))
 	}
-	for _, f := range a.round {
+	for _, f := range a.Round {
 		lines = append(lines, situationKey+" "+service.WithTime(f))
 	}
-	if a.pace > 0 {
-		lines = append(lines, paceKey+" "+a.pace.String())
+	if a.Pace > 0 {
+		lines = append(lines, paceKey+" "+a.Pace.String())
 	}
-	if a.inOrder {
+	if a.InOrder {
 		lines = append(lines, orderLine)
 	}
-	if a.quickRestarts {
+	if a.QuickRestarts {
 		lines = append(lines, restartsLine)
 	}
-	if a.repeatsFaults && len(a.plan.Faults) > 0 {
+	if a.RepeatsFaults && len(a.Plan.Faults) > 0 {
 		lines = append(lines, repeatLine)
 	}
-	if len(a.needs) > 0 {
-		lines = append(lines, needsKey+" "+strings.Join(a.needs, " "))
+	if len(a.Needs) > 0 {
+		lines = append(lines, needsKey+" "+strings.Join(a.Needs, " "))
 	}
 	return lines
 }
@@ -82,27 +82,27 @@ const noSetting = "no-setting"
 // parseChoice reads a line of choices. It returns false for other lines.
 func (a *attempt) parseChoice(words []string) (is bool, err error) {
 	switch {
-	case words[0] == withoutKey && a.skip == nil:
-		a.skip, err = numbers(words[1:])
+	case words[0] == withoutKey && a.Skip == nil:
+		a.Skip, err = numbers(words[1:])
 	case words[0] == countKey || words[0] == copiesKey:
 		var z size
 		z, err = parseSize(words)
-		a.sizes = append(a.sizes, z)
+		a.Sizes = append(a.Sizes, z)
 	case strings.Join(words, " ") == orderLine:
-		a.inOrder = true
+		a.InOrder = true
 	case strings.Join(words, " ") == restartsLine:
-		a.quickRestarts = true
+		a.QuickRestarts = true
 	case strings.Join(words, " ") == repeatLine:
-		a.repeatsFaults = true
+		a.RepeatsFaults = true
 	case words[0] == situationKey:
 		var f faults.Fault
 		f, err = service.ParseEntry(strings.Join(words[1:], " "))
-		a.round = append(a.round, f)
+		a.Round = append(a.Round, f)
 	case words[0] == paceKey:
-		a.pace, err = parsePace(words)
+		a.Pace, err = parsePace(words)
 	case words[0] == outputsKey: // every topic is compared now
 	case words[0] == needsKey:
-		a.needs = slices.DeleteFunc(words[1:], func(w string) bool { return w == noSetting })
+		a.Needs = slices.DeleteFunc(words[1:], func(w string) bool { return w == noSetting })
 	default:
 		return false, nil
 	}
@@ -129,7 +129,7 @@ func parsePlan(text string) (a attempt, err error) {
 		if len(words) == 0 {
 			continue
 		}
-		planned, a.quickRestarts = planned || words[0] == "plan", a.quickRestarts || plan.IsFirstVersion(words)
+		planned, a.QuickRestarts = planned || words[0] == "plan", a.QuickRestarts || plan.IsFirstVersion(words)
 		if planned && words[0] != withoutKey {
 			continue
 		}
@@ -141,9 +141,9 @@ func parsePlan(text string) (a attempt, err error) {
 			lines[i] = "" // the line numbers of the plan must not change
 		}
 	}
-	a.plan, err = plan.ParsePlan(strings.Join(lines, "\n"))
+	a.Plan, err = plan.ParsePlan(strings.Join(lines, "\n"))
 	if errors.As(err, new(*faults.UnknownNodeError)) {
-		err = cmp.Or(validate(&a.plan), a.plan.CheckWorkload())
+		err = cmp.Or(validate(&a.Plan), a.Plan.CheckWorkload())
 	}
 	return a, err
 }

@@ -38,11 +38,11 @@ func newProbe(r userCode, o *probeOrder) *probe {
 	if o == nil {
 		return nil
 	}
-	return &probe{probeOrder: *o, heap: memory.New(r.originOf)}
+	return &probe{probeOrder: *o, heap: memory.New(r.OriginOf)}
 }
 
-// stopInTurn returns a context that ends after ctx, when the previous stop has had its time.
-func (p *probe) stopInTurn(ctx context.Context, now func() time.Duration) context.Context {
+// StopInTurn returns a context that ends after ctx, when the previous stop has had its time.
+func (p *probe) StopInTurn(ctx context.Context, now func() time.Duration) context.Context {
 	later, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
 	go func() {
 		<-ctx.Done()
@@ -59,8 +59,8 @@ func awaitTurn(next *time.Duration, now, apart time.Duration) {
 	time.Sleep(turn - now)
 }
 
-// atStart returns the variables that it has restored.
-func (p *probe) atStart(now func() time.Duration) []string {
+// AtStart returns the variables that it has restored.
+func (p *probe) AtStart(now func() time.Duration) []string {
 	if p == nil {
 		return nil
 	}
@@ -76,7 +76,7 @@ func (p *probe) atStart(now func() time.Duration) []string {
 	return nil
 }
 
-func (p *probe) atEnd(end promise.ProcessEnd) {
+func (p *probe) AtEnd(end promise.ProcessEnd) {
 	if p == nil {
 		return
 	}
@@ -98,7 +98,7 @@ func (p *probe) atEnd(end promise.ProcessEnd) {
 	}
 }
 
-func (p *probe) atEffect(x promise.Effect) {
+func (p *probe) AtEffect(x promise.Effect) {
 	if p == nil || p.Erasure != nil || x.Machine == "" {
 		return
 	}
@@ -170,8 +170,8 @@ func (p *probe) blot(text string) string {
 	return text
 }
 
-// reach marks the survivors of an erasure that have the id of an effect.
-func (p *probe) reach(effects, id string) {
+// Reach marks the survivors of an erasure that have the id of an effect.
+func (p *probe) Reach(effects, id string) {
 	if p == nil || p.Erasure == nil {
 		return
 	}
@@ -182,8 +182,8 @@ func (p *probe) reach(effects, id string) {
 	}
 }
 
-// resetVariables obeys a reset, and returns the variables that had changed. What a variable of the test holds in a library may be a server.
-func (p *probe) resetVariables() []string {
+// ResetVariables obeys a reset, and returns the variables that had changed. What a variable of the test holds in a library may be a server.
+func (p *probe) ResetVariables() []string {
 	if p == nil || p.Reset == nil || p.first == nil {
 		return nil
 	}
@@ -192,18 +192,18 @@ func (p *probe) resetVariables() []string {
 	})
 }
 
-// watch adds the closure of a service, whose memory outlives its processes.
-func (p *probe) watch(main unsafe.Pointer) {
+// Watch adds the closure of a service, whose memory outlives its processes.
+func (p *probe) Watch(main unsafe.Pointer) {
 	if p != nil {
 		p.mains = append(p.mains, main)
 	}
 }
 
-// atReturn restores the variables after the function of a service, and returns those that had changed.
-func (p *probe) atReturn() []string { return p.first.Restore() }
+// AfterReturn restores the variables after the function of a service, and returns those that had changed.
+func (p *probe) AfterReturn() []string { return p.first.Restore() }
 
-// atLast completes the survivors after the checks of the test, and returns them.
-func (p *probe) atLast() []survivor {
+// AtLast completes the survivors after the checks of the test, and returns them.
+func (p *probe) AtLast() []survivor {
 	if len(p.Survivors) > 0 {
 		found, _ := p.holders()
 		for i := range p.Survivors {

@@ -63,11 +63,11 @@ func TestAProgramIsAService(t *testing.T) {
 			billed.AtLeastOnce(c.Acked("orders").By(Key))
 		})
 	}
-	if o := run("MISTAKE="); o.key() != "" {
-		t.Errorf("a correct program fails: %v", o.fails)
+	if o := run("MISTAKE="); o.Key() != "" {
+		t.Errorf("a correct program fails: %v", o.Fails)
 	}
-	if o := run("MISTAKE=commit"); o.key() == "" || !strings.Contains(o.fails[0].Text, "were lost") || !strings.Contains(o.fails[0].Text, "billing-1 committed offset") {
-		t.Errorf("the mistake gives %v", o.fails)
+	if o := run("MISTAKE=commit"); o.Key() == "" || !strings.Contains(o.Fails[0].Text, "were lost") || !strings.Contains(o.Fails[0].Text, "billing-1 committed offset") {
+		t.Errorf("the mistake gives %v", o.Fails)
 	}
 }
 
@@ -114,8 +114,8 @@ func TestPromisesOfTopicsAndRequests(t *testing.T) {
 			c.Calm()
 			check(c, invoices, c.Acked("orders").By(Key))
 		})
-		if (want == "") != (o.key() == "") || want != "" && !strings.Contains(o.fails[0].Text, want) {
-			t.Errorf("%v, want %q", o.fails, want)
+		if (want == "") != (o.Key() == "") || want != "" && !strings.Contains(o.Fails[0].Text, want) {
+			t.Errorf("%v, want %q", o.Fails, want)
 		}
 	}
 }
@@ -142,8 +142,8 @@ func TestARequestFollowsThoseThatHadSucceeded(t *testing.T) {
 			c.Calm()
 			effects.InOrderByKey(q.Accepted())
 		})
-		if (want == "") != (o.key() == "") || want != "" && !strings.Contains(o.fails[0].Text, want) || want == "" && o.unchecked() != "" {
-			t.Errorf("%v, %s; want %q", o.fails, o.unchecked(), want)
+		if (want == "") != (o.Key() == "") || want != "" && !strings.Contains(o.Fails[0].Text, want) || want == "" && o.WhyUnchecked() != "" {
+			t.Errorf("%v, %s; want %q", o.Fails, o.WhyUnchecked(), want)
 		}
 	}
 }
@@ -151,7 +151,7 @@ func TestARequestFollowsThoseThatHadSucceeded(t *testing.T) {
 func TestAKindHasOnlyItsFaults(t *testing.T) {
 	for kind, allowed := range map[Faults][]faults.Action{Deployments: {faults.Stop}, Crashes: {faults.Kill, faults.Power, faults.Pause}, Network: {faults.Cut, faults.Clog, faults.Slow, faults.Reset}, Brokers: nil} {
 		for seed := range uint64(5) {
-			p, err := Config{Topics: orders, Faults: kind}.ofLive().plan(seed)
+			p, err := Config{Topics: orders, Faults: kind}.ofLive().PlanOf(seed)
 			if err != nil || len(p.Faults) == 0 {
 				t.Fatalf("%s: %v, %d faults", kind, err, len(p.Faults))
 			}

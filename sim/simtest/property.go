@@ -24,7 +24,7 @@ var properties sync.Map
 
 // runnerOfCase returns the runner of a case. The test concludes after its last one.
 func runnerOfCase(x *test) *runner {
-	r, c := runnerOf(x), x.drawn
+	r, c := runnerOf(x), x.Case
 	c.Test.Helper()
 	earlier, known := properties.LoadOrStore(c.Test, r.totals)
 	if known {
@@ -38,8 +38,8 @@ func runnerOfCase(x *test) *runner {
 			if t, ok := c.Test.(*testing.T); ok && t.Skipped() {
 				return
 			}
-			if r.emptyCases == r.passes && r.passes > 1 { // rapid has failed the test, without the reason
-				for _, complaint := range r.complaints(c.Test) {
+			if r.emptyCases == r.Passes && r.Passes > 1 { // rapid has failed the test, without the reason
+				for _, complaint := range r.Complaints(c.Test) {
 					c.Test.Log(escape.Text(complaint.Text))
 				}
 			}
@@ -47,7 +47,7 @@ func runnerOfCase(x *test) *runner {
 			for _, call := range r.calls {
 				call.noteGaps()
 			}
-			r.newExecutor(c.Test).conclude()
+			r.NewExecutor(c.Test).Conclude()
 		})
 	}
 	return r
@@ -60,7 +60,7 @@ func (r *runner) checkCases(t testing.TB, took time.Duration) {
 		asked /= 5
 	}
 	end, least := gotest.Deadline(t), min(asked, coverage.EnoughRounds)
-	if r.passes < least && !end.IsZero() && time.Until(end) < 6*took/time.Duration(max(r.passes, 1)) {
+	if r.Passes < least && !end.IsZero() && time.Until(end) < 6*took/time.Duration(max(r.Passes, 1)) {
 		r.facts.Undone = append(r.facts.Undone, "a pass needs "+count(least, "rapid case"))
 	}
 }
@@ -82,26 +82,26 @@ type caseCall struct {
 func (r *runner) callOf(c *property.Case) *caseCall {
 	i := slices.IndexFunc(r.calls, func(k *caseCall) bool { return k.key == c.Call })
 	if i < 0 {
-		i, r.calls = len(r.calls), append(r.calls, &caseCall{executor: r.newExecutor(c.Test), key: c.Call, known: map[string][]outcome{}})
+		i, r.calls = len(r.calls), append(r.calls, &caseCall{executor: r.NewExecutor(c.Test), key: c.Call, known: map[string][]outcome{}})
 	}
 	call := r.calls[i]
 	if c.Repeats {
-		c.Replay = call.drawn.Replay
+		c.Replay = call.Case.Replay
 	}
-	call.runner, r.call = r, i+1
+	call.runner, r.Call = r, i+1
 	return call
 }
 
 // runCase runs a case of rapid.
 func runCase(x *test) (property.Outcome, error) {
-	c := x.drawn
+	c := x.Case
 	c.Test.Helper()
 	r := runnerOfCase(x)
 	t, isTest := c.Test.(*testing.T)
-	defer r.reportTo(c.Test)()
-	if err := cmp.Or(r.cfg.checkGuided("rapid", "-rapid.checks"), r.cfg.check()); err != nil {
+	defer r.ReportTo(c.Test)()
+	if err := cmp.Or(r.Config.CheckGuided("rapid", "-rapid.checks"), r.Config.Check()); err != nil {
 		return property.Outcome{}, err
-	} else if r.cfg.live && (!isTest || c.Draws == nil || gotest.IsFuzzWorker()) {
+	} else if r.Config.Live && (!isTest || c.Draws == nil || gotest.IsFuzzWorker()) {
 		return property.Outcome{}, errors.New("a function that takes a *LiveCluster needs rapid.Check with a *testing.T, and the rapid version in Trial's go.mod; to fuzz it, use simtest.Fuzz")
 	}
 	if !c.Wanted && runDir == "" {
@@ -119,7 +119,7 @@ func runCase(x *test) (property.Outcome, error) {
 		serveParent(t, x)
 	case runDir != "":
 		return property.Outcome{}, nil
-	case r.emptyCases == r.passes && r.passes >= mostEmptyCases:
+	case r.emptyCases == r.Passes && r.Passes >= mostEmptyCases:
 		return property.Outcome{Empty: true}, nil
 	}
 	var o outcome
@@ -131,19 +131,19 @@ func runCase(x *test) (property.Outcome, error) {
 	default:
 		o = call.try(t, in)
 	}
-	if o.Skipped && !o.Discarded && !r.cfg.live { // by the testing.T, which means the whole test
-		t.Skip(strings.Join(o.output, "\n"))
+	if o.Skipped && !o.Discarded && !r.Config.Live { // by the testing.T, which means the whole test
+		t.Skip(strings.Join(o.Output, "\n"))
 	}
-	out := property.Outcome{Ran: true, Draws: o.Draws, Output: escape.Text(strings.TrimSpace(o.DrawLog + strings.Join(o.output, "\n")))}
-	out.Exact = property.Exact{Seed: call.latest.plan.Seed, Faults: call.latest.shrunk()}
-	if f := call.failure; f != nil && o.key() == f.was.key() {
+	out := property.Outcome{Ran: true, Draws: o.Draws, Output: escape.Text(strings.TrimSpace(o.DrawLog + strings.Join(o.Output, "\n")))}
+	out.Exact = property.Exact{Seed: call.latest.Plan.Seed, Faults: call.latest.Shrunk()}
+	if f := call.failure; f != nil && o.Key() == f.was.Key() {
 		out.Failed = true
-		out.Text, _, _ = strings.Cut(escape.Text(o.printed(0).String()), "\n") // the report follows rapid's
+		out.Text, _, _ = strings.Cut(escape.Text(o.Printed(0).String()), "\n") // the report follows rapid's
 	} else if call.discards() {
 		out.Empty = true
-	} else if out.Empty = o.Skipped || o.key() == "" && o.lacksRecords(); o.key() == "" {
-		o.output = nil
-		out.Text = o.passText()
+	} else if out.Empty = o.Skipped || o.Key() == "" && o.LacksRecords(); o.Key() == "" {
+		o.Output = nil
+		out.Text = o.PassText()
 	}
 	return out, nil
 }
@@ -153,7 +153,7 @@ func runCase(x *test) (property.Outcome, error) {
 const mostDiscarded = 2
 
 func (call *caseCall) discards() bool {
-	if call.discarded++; call.drawn.Runs <= 1 || call.isSingle {
+	if call.discarded++; call.Case.Runs <= 1 || call.isSingle {
 		call.discarded = 0
 	}
 	return call.discarded > 0
@@ -162,8 +162,8 @@ func (call *caseCall) discards() bool {
 // try runs a new rapid case with its repeats. It returns the shrunk failure, or else the last run.
 func (call *caseCall) try(t *testing.T, in input) outcome {
 	t.Helper()
-	x, hadFailed, isStored := call.executor, t.Failed(), call.drawn.IsStored || call.drawn.Exact != nil
-	x.seeds, x.told, x.inline, in.hasDraws = selectSeeds(t, x.cfg), &ran{}, true, x.drawn.HasDraws
+	x, hadFailed, isStored := call.executor, t.Failed(), call.Case.IsStored || call.Case.Exact != nil
+	x.Seeds, x.told, x.inline, in.hasDraws = selectSeeds(t, x.Config), &ran{}, true, x.Case.HasDraws
 	if given, replays := x.replayed(t); replays && !isStored {
 		in, isStored = given, true
 	}
@@ -176,20 +176,20 @@ func (call *caseCall) try(t *testing.T, in input) outcome {
 	if x.choices == 1 && in.final && x.failure == nil {
 		x.warnIfMissed(x.told)
 	}
-	call.hasDraws = call.hasDraws || x.drawn.HasDraws || len(x.told.Words) > 0
+	call.hasDraws = call.hasDraws || x.Case.HasDraws || len(x.told.Words) > 0
 	switch f := x.failure; {
 	case f != nil:
 		t.ArtifactDir() // its own cleanup must come later
 		t.Cleanup(x.reportFailure)
-		if call.latest = f.in.attempt; x.cfg.live {
+		if call.latest = f.in.attempt; x.Config.Live {
 			shrinkLonger()
 		}
 		return *f.small
 	case t.Failed() && !hadFailed: // no run can show this again
 		t.FailNow()
-	case x.search.HasEnded():
+	case x.Search.HasEnded():
 		x.facts.Undone = []string{tooLong}
-	case x.told.key() == "" && !x.told.Skipped && x.told.lacksRecords():
+	case x.told.Key() == "" && !x.told.Skipped && x.told.LacksRecords():
 		x.emptyCases++
 	}
 	return x.told.outcome
@@ -198,7 +198,7 @@ func (call *caseCall) try(t *testing.T, in input) outcome {
 // noteGaps passes on the coverage gaps of the search.
 func (call *caseCall) noteGaps() {
 	call.t.Helper()
-	for _, gap := range call.search.Facts().Shortfalls {
+	for _, gap := range call.Search.Facts().Shortfalls {
 		needsOtherDraws := gap.Code == search.UntestedCase && call.hasDraws
 		if !needsOtherDraws && !call.t.Failed() {
 			call.leaveOut(call.t, gap.Subject, gap.Text)
@@ -208,10 +208,10 @@ func (call *caseCall) noteGaps() {
 
 // again repeats the latest run with the draws of the present case.
 func (call *caseCall) again() outcome {
-	c, f := call.drawn, call.failure
+	c, f := call.Case, call.failure
 	if f == nil { // the property has failed outside this call
 		return call.once(c.Test, call.latest)
-	} else if f.was.endsTest() || c.Ahead == nil && !c.Test.Failed() || !c.HasDraws && len(f.was.Words) == 0 {
+	} else if f.was.EndsTest() || c.Ahead == nil && !c.Test.Failed() || !c.HasDraws && len(f.was.Words) == 0 {
 		return *f.small
 	} else if c.Test.Failed() && call.repeats() { // rapid shows its smallest case
 		f.small = call.rerunForReport(c.Test, f.in, new(call.runForReport(c.Test, f.in)), f.small)
@@ -226,25 +226,25 @@ func (call *caseCall) again() outcome {
 	var o outcome
 	if a := call.latest; call.repeats() {
 		a.Screened = call.showsScreened(f.was)
-		o = call.repeat(a, f.was.key())
+		o = call.Repeat(a, f.was.Key())
 	} else {
 		o = call.once(c.Test, a)
 	}
 	if mayRecall && o.Draws != nil && !o.Skipped {
 		call.known[c.Before] = append(call.known[c.Before], o)
 	}
-	call.progress.tell(call.name, "rapid is shrinking the draws")
+	call.progress.tell(call.Name, "rapid is shrinking the draws")
 	return o
 }
 
 // onlyOnce is for a case without time or means for a second run.
 func (r *runner) onlyOnce(a attempt) property.Outcome {
-	o := r.once(r.drawn.Test, a)
-	out := property.Outcome{Ran: r.drawn.Begin != nil, Draws: o.Draws, Panic: o.panicked, Failed: o.key() != ""}
-	if out.Empty = o.Skipped || !out.Failed && o.lacksRecords(); out.Failed {
-		out.Text = escape.Text(r.describe(a, &o, &o, shrinking{}))
+	o := r.once(r.Case.Test, a)
+	out := property.Outcome{Ran: r.Case.Begin != nil, Draws: o.Draws, Panic: o.Panicked, Failed: o.Key() != ""}
+	if out.Empty = o.Skipped || !out.Failed && o.LacksRecords(); out.Failed {
+		out.Text = escape.Text(r.Describe(a, &o, &o, shrinking{}))
 	} else if !o.Skipped {
-		r.passed(r.drawn.Test, a, &o)
+		r.Passed(r.Case.Test, a, &o)
 	}
 	return out
 }

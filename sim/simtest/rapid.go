@@ -18,37 +18,37 @@ func init() {
 
 func testOfCase(c *property.Case) *test {
 	x := newTest(c.Test.Name(), c.Config.(Config).guided(), c.Function)
-	x.drawn = c
+	x.Case = c
 	return x
 }
 
 // beginCase precedes a run in this process. Its result takes over what the function has told rapid.
 func (c *Cluster) beginCase() (end func()) {
 	r := c.test
-	if r.drawn == nil || r.drawn.Begin == nil {
+	if r.Case == nil || r.Case.Begin == nil {
 		return func() {}
 	}
-	r.drawn.Runs++
-	ending := r.drawn.Begin()
+	r.Case.Runs++
+	ending := r.Case.Begin()
 	return func() {
 		e := ending(c.exit.panicked)
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		if e.Skipped || e.Failure != "" { // rapid ends a function with a panic
-			c.log.fails = slices.DeleteFunc(c.log.fails, func(f failure) bool { return f.Key == panicKey+c.exit.at })
+			c.log.Fails = slices.DeleteFunc(c.log.Fails, func(f failure) bool { return f.Key == panicKey+c.exit.at })
 		}
 		if c.exit.panicked = nil; e.Failure != "" {
-			c.log.fails = append(c.log.fails, failure{"rapid " + c.exit.at, c.now(), strings.TrimSpace(e.Failure)})
+			c.log.Fails = append(c.log.Fails, failure{Key: "rapid " + c.exit.at, At: c.now(), Text: strings.TrimSpace(e.Failure)})
 		}
-		c.seen.Draws, c.seen.Words, c.seen.DrawLog, c.seen.Discarded = e.Draws, e.Words, e.Output, e.Skipped && len(c.log.fails) == 0
+		c.seen.Draws, c.seen.Words, c.seen.DrawLog, c.seen.Discarded = e.Draws, e.Words, e.Output, e.Skipped && len(c.log.Fails) == 0
 		c.exit.skipped = c.exit.skipped || c.seen.Discarded
 	}
 }
 
 // withCleanups is the function of Run, followed by the cleanups that it gives to rapid. They may check that run.
 func (fn steppedFunction) withCleanups(c *Cluster) error {
-	if r := c.test; r.drawn != nil {
-		take := laterCleanups(r.drawn.Rapid)
+	if r := c.test; r.Case != nil {
+		take := laterCleanups(r.Case.Rapid)
 		defer func() {
 			for _, f := range take() {
 				defer f()

@@ -181,10 +181,10 @@ func (c *Cluster) noteRealClock(how string) {
 	}
 	r := c.test
 	caller := xslices.Find(callers(), func(f *frame) bool {
-		return !r.isHarness(*f) && packagePath(f.fn) != "time" && packagePath(f.fn) != "context"
+		return !r.IsHarness(*f) && packagePath(f.Fn) != "time" && packagePath(f.Fn) != "context"
 	})
-	if caller != nil && r.originOf(caller.fn, caller.file) >= memory.Library {
-		at, callee := r.callOfUser()
+	if caller != nil && r.OriginOf(caller.Fn, caller.File) >= memory.Library {
+		at, callee := r.CallOfUser()
 		c.realClock.CompareAndSwap(nil, new(realClockGap(at, callee, how)))
 	}
 }
@@ -204,12 +204,12 @@ func findRealClock(r userCode, main any) *verdict.Shortfall {
 	frameAt := func(pc uintptr) frame {
 		f := runtime.FuncForPC(pc)
 		file, line := f.FileLine(pc)
-		return frame{f.Name(), file, fmt.Sprint(line)}
+		return frame{Fn: f.Name(), File: file, Line: fmt.Sprint(line)}
 	}
 	var found *verdict.Shortfall
-	for c := range process.CallsFrom(main, func(f *runtime.Func) bool { return r.owns(frameAt(f.Entry())) && !r.isHarness(frameAt(f.Entry())) }) {
+	for c := range process.CallsFrom(main, func(f *runtime.Func) bool { return r.Owns(frameAt(f.Entry())) && !r.IsHarness(frameAt(f.Entry())) }) {
 		if slices.Contains(clockReaders, c.Callee.Name()) {
-			found = cmp.Or(found, new(realClockGap(frameAt(c.At).at(), path.Base(c.Callee.Name()), "on "+runtime.GOOS+"/"+runtime.GOARCH)))
+			found = cmp.Or(found, new(realClockGap(frameAt(c.At).At(), path.Base(c.Callee.Name()), "on "+runtime.GOOS+"/"+runtime.GOARCH)))
 		}
 	}
 	clockCalls.Store(key, found)

@@ -31,27 +31,27 @@ func (k *keptReferences) swap(key func() string, made []reference) []reference {
 
 // withReferences runs an attempt, and repeats it if it needs references that it didn't have.
 func (r *runner) withReferences(a attempt, run func(attempt) outcome) outcome {
-	if a.References.Makes || r.drawn != nil { // rapid would draw other values
+	if a.References.Makes || r.Case != nil { // rapid would draw other values
 		return run(a)
 	}
-	calm := attempt{plan: a.plan, pace: a.pace, sizes: a.sizes, options: options{stop: a.stop}}
-	calm.plan.Faults = nil
-	key := sync.OnceValue(func() string { return calm.text("") })
+	calm := attempt{Plan: a.Plan, Pace: a.Pace, Sizes: a.Sizes, options: options{Stop: a.Stop}}
+	calm.Plan.Faults = nil
+	key := sync.OnceValue(func() string { return calm.Text("") })
 	made := r.references.swap(key, nil)
 	for {
 		a.References.Made = made
 		o := run(a)
 		// In this process, a function that misses its own faults could fail the test's testing.T.
-		if o.Compared.Needs <= len(made) || o.script.count > 0 && r.procs == nil {
+		if o.Compared.Needs <= len(made) || o.Script.Count > 0 && r.procs == nil {
 			return o
 		}
 		next := calm
 		next.References = references{Made: make([]reference, len(made)), Makes: true}
-		for n := range o.script.count {
-			next.skip = append(next.skip, n+1)
+		for n := range o.Script.Count {
+			next.Skip = append(next.Skip, n+1)
 		}
 		got := run(next)
-		if got.result.Virtual == 0 && got.Compared.Reference == nil && got.key() == "" { // the search has stopped it
+		if got.Result.Virtual == 0 && got.Compared.Reference == nil && got.Key() == "" { // the search has stopped it
 			return o
 		}
 		made = r.references.swap(key, append(slices.Clip(made), got.Compared.Reference))

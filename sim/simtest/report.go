@@ -27,15 +27,15 @@ import (
 // it is returned if there is no need or no way to rerun.
 func (r *runner) rerunForReport(t testing.TB, in input, again, was *outcome) *outcome {
 	t.Helper()
-	if again == nil && (r.cfg.live && !gotest.KeepsArtifacts() || !r.repeats() || was.endsTest()) {
+	if again == nil && (r.Config.Live && !gotest.KeepsArtifacts() || !r.repeats() || was.EndsTest()) {
 		return was
 	} else if again == nil {
 		again = new(r.runForReport(t, in))
 	}
-	if again.key() == was.key() {
+	if again.Key() == was.Key() {
 		return again
-	} else if again.key() != timedOut && again.key() != noProcess { // this must not happen; if it does, report the failure that was really found
-		t.Errorf("internal error: the shrunk run failed with %q instead of %q", again.key(), was.key())
+	} else if again.Key() != timedOut && again.Key() != noProcess { // this must not happen; if it does, report the failure that was really found
+		t.Errorf("internal error: the shrunk run failed with %q instead of %q", again.Key(), was.Key())
 	}
 	return was
 }
@@ -43,11 +43,11 @@ func (r *runner) rerunForReport(t testing.TB, in input, again, was *outcome) *ou
 // runForReport runs an input with its story and its artifacts.
 func (r *runner) runForReport(t testing.TB, in input) outcome {
 	t.Helper()
-	a, files := in.attempt, r.files(t, in.plan.Seed, cmp.Or(in.replay, in.variables()))
-	traced := func(a attempt) outcome { return r.traced(t, a, files) }
-	again := r.explained(a, traced(a), traced)
-	if gotest.KeepsArtifacts() && r.procs != nil && again.key() != "" && !exists(files.Page) { // its process has crashed
-		files.Trace, files.Crash = "", &again.fails[0]
+	a, files := in.attempt, r.files(t, in.Plan.Seed, cmp.Or(in.replay, in.Variables()))
+	traced := func(a attempt) outcome { return r.Traced(t, a, files) }
+	again := r.Explained(a, traced(a), traced)
+	if gotest.KeepsArtifacts() && r.procs != nil && again.Key() != "" && !exists(files.Page) { // its process has crashed
+		files.Trace, files.Crash = "", &again.Fails[0]
 		traced(a)
 	}
 	return again
@@ -56,21 +56,21 @@ func (r *runner) runForReport(t testing.TB, in input) outcome {
 // report prints a failure: the verdict, the faults that are needed, the command that replays it, and the paths of plan and trace.
 func (r *runner) report(t testing.TB, in input, o, was *outcome, how shrinking) {
 	t.Helper()
-	a, replay := in.attempt, cmp.Or(in.replay, in.variables())
-	name := filepath.Join(t.ArtifactDir(), plan.SeedString(a.plan.Seed))
+	a, replay := in.attempt, cmp.Or(in.replay, in.Variables())
+	name := filepath.Join(t.ArtifactDir(), plan.SeedString(a.Plan.Seed))
 	var b strings.Builder
-	b.WriteString(r.describe(a, o, was, how))
+	b.WriteString(r.Describe(a, o, was, how))
 	if in.isVariant {
 		b.WriteString("from:   the regression case " + in.stored + " passes, but this variant of its faults fails\n")
 	} else if in.stored != "" {
 		b.WriteString(gotest.KeptLine(in.stored))
 	}
-	if r.cfg.live && !r.procs.deterministic() {
+	if r.Config.Live && !r.procs.Deterministic() {
 		b.WriteString("note:   without the deterministic runtime, the replay injects the same faults, but the clients may behave differently\n")
 	}
-	b.WriteString("replay: " + r.line(replay))
+	b.WriteString("replay: " + r.Line(replay))
 	story := escape.Text(b.String())
-	if err := atomicfile.Save(name+".plan", []byte(a.text(story))); err != nil {
+	if err := atomicfile.Save(name+".plan", []byte(a.Text(story))); err != nil {
 		t.Errorf("cannot write the plan: %v", err)
 	}
 	if err := r.keepOutput(name, o); err != nil {
@@ -85,53 +85,53 @@ func (r *runner) report(t testing.TB, in input, o, was *outcome, how shrinking) 
 	if page := filepath.Join(filepath.Dir(name), pageName); exists(page) {
 		files += "\nsee:    " + page
 	}
-	t.Errorf("%s\nor:     %s%s", story, r.line(gotest.EnvPlan+"="+name+".plan"), files)
+	t.Errorf("%s\nor:     %s%s", story, r.Line(gotest.EnvPlan+"="+name+".plan"), files)
 }
 
-// describe returns what has failed in an outcome, and under which faults. was is the outcome before shrinking.
-func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
+// Describe returns what has failed in an outcome, and under which faults. was is the outcome before shrinking.
+func (r *runner) Describe(a attempt, o, was *outcome, how shrinking) string {
 	var b strings.Builder
-	r.ignored.addRun(&a.plan, o)
-	fmt.Fprintf(&b, "%v\n", o.printed(0))
+	r.Ignored.addRun(&a.Plan, o)
+	fmt.Fprintf(&b, "%v\n", o.Printed(0))
 	for _, l := range o.Stack {
 		b.WriteString("  " + l + "\n")
 	}
-	if o.key() == losslessKey {
-		b.WriteString(o.story)
+	if o.Key() == losslessKey {
+		b.WriteString(o.Story)
 	}
-	for i := 1; i < len(o.fails); i++ {
-		if o.followsLoss(i) { // it has no time of its own
-			fmt.Fprintf(&b, "also:   %s\n", o.printed(i).Text)
+	for i := 1; i < len(o.Fails); i++ {
+		if o.FollowsLoss(i) { // it has no time of its own
+			fmt.Fprintf(&b, "also:   %s\n", o.Printed(i).Text)
 		} else {
-			fmt.Fprintf(&b, "also:   %v\n", o.printed(i))
+			fmt.Fprintf(&b, "also:   %v\n", o.Printed(i))
 		}
 	}
-	if o.key() != losslessKey && !o.repeatsLoss() {
-		b.WriteString(o.story)
+	if o.Key() != losslessKey && !o.RepeatsLoss() {
+		b.WriteString(o.Story)
 	}
 	for _, l := range o.SkippedShares {
 		b.WriteString("note:   " + l + " in Config.Groups\n")
 	}
 	b.WriteString(r.durationNotes(o.TinyDurations))
-	if len(o.outside) > 0 {
-		b.WriteString("note:   " + o.realServers() + "\n")
+	if len(o.Outside) > 0 {
+		b.WriteString("note:   " + o.RealServers() + "\n")
 	}
-	b.WriteString(o.clockNotes())
-	b.WriteString(o.access())
-	b.WriteString(o.faultsExcept(len(was.struck()), how.runs, o.faultsInEvents()))
-	b.WriteString(o.reduced(a.sizes))
-	b.WriteString(o.codeLine())
-	b.WriteString(how.note)
-	if numbers := a.round.Numbers(); numbers != "" && !a.round.StartsEmpty() {
+	b.WriteString(o.ClockNotes())
+	b.WriteString(o.Access())
+	b.WriteString(o.FaultsExcept(len(was.Struck()), how.Runs, o.FaultsInEvents()))
+	b.WriteString(o.Reduced(a.Sizes))
+	b.WriteString(o.CodeLine())
+	b.WriteString(how.Note)
+	if numbers := a.Round.Numbers(); numbers != "" && !a.Round.StartsEmpty() {
 		b.WriteString("config: this run used " + numbers + "; to prevent that, set these numbers in the Config\n")
 	}
-	b.WriteString(r.settings(a))
-	b.WriteString(engineLimits(a.plan.Engine, o.result.Notes))
+	b.WriteString(r.Settings(a))
+	b.WriteString(engineLimits(a.Plan.Engine, o.Result.Notes))
 	unseen := xslices.Filter(o.Ends, func(l string) bool { return !showsEvent(b.String(), l) })
-	for _, l := range slices.Concat(unseen, o.lines) {
+	for _, l := range slices.Concat(unseen, o.Lines) {
 		b.WriteString("log:    " + l + "\n")
 	}
-	for _, l := range o.output[max(0, len(o.output)-fewLines):] {
+	for _, l := range o.Output[max(0, len(o.Output)-fewLines):] {
 		b.WriteString("output: " + l + "\n")
 	}
 	return b.String()
@@ -139,10 +139,10 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 
 // files returns the artifacts of a failed run, in the folder that go test gives to the test.
 func (r *runner) files(t testing.TB, seed uint64, replay string) artifacts {
-	a := artifacts{Story: !r.cfg.live}
+	a := artifacts{Story: !r.Config.Live}
 	if gotest.KeepsArtifacts() {
 		a.Trace = filepath.Join(t.ArtifactDir(), plan.SeedString(seed)+".trace")
-		a.Page, a.Title, a.Replay = filepath.Join(t.ArtifactDir(), pageName), t.Name(), r.line(replay)
+		a.Page, a.Title, a.Replay = filepath.Join(t.ArtifactDir(), pageName), t.Name(), r.Line(replay)
 	}
 	return a
 }
@@ -150,18 +150,18 @@ func (r *runner) files(t testing.TB, seed uint64, replay string) artifacts {
 // keepOutput writes all that the test and its services have printed, and moves the trace and the timeline of a run
 // that cannot be repeated.
 func (r *runner) keepOutput(name string, o *outcome) error {
-	if !gotest.KeepsArtifacts() || !r.cfg.live {
+	if !gotest.KeepsArtifacts() || !r.Config.Live {
 		return nil
 	}
-	err := atomicfile.Save(name+".log", []byte(strings.Join(o.output, "\n")+"\n"))
-	if r.repeats() && !o.endsTest() || o.files.Trace == "" {
+	err := atomicfile.Save(name+".log", []byte(strings.Join(o.Output, "\n")+"\n"))
+	if r.repeats() && !o.EndsTest() || o.Files.Trace == "" {
 		return err
 	}
-	page := copyFile(o.files.Page, filepath.Join(filepath.Dir(name), pageName))
+	page := copyFile(o.Files.Page, filepath.Join(filepath.Dir(name), pageName))
 	if errors.Is(page, fs.ErrNotExist) {
 		page = nil // the process of the run has crashed
 	}
-	return errors.Join(err, copyFile(o.files.Trace, name+".trace"), page)
+	return errors.Join(err, copyFile(o.Files.Trace, name+".trace"), page)
 }
 
 func exists(file string) bool {
@@ -183,22 +183,22 @@ func showsEvent(report, line string) bool {
 
 // durationNotes returns the lines of a report about the tiny durations of the config and of some clients.
 func (r *runner) durationNotes(ofClients []string) (text string) {
-	for _, sentence := range slices.Concat(r.cfg.tinyDurations(), ofClients) {
+	for _, sentence := range slices.Concat(r.Config.TinyDurations(), ofClients) {
 		text += "note:   " + sentence + "\n"
 		r.toldTiny = true
 	}
 	return text
 }
 
-// settings lists the non-default settings that a failure needs. If those are not known, Live lists all. Run may have many
+// Settings lists the non-default settings that a failure needs. If those are not known, Live lists all. Run may have many
 // random ones, and lists none.
-func (r *runner) settings(a attempt) string {
-	all, head := r.cfg.differences(&a.plan), "config: this run used "
-	if a.needs != nil {
-		all = slices.DeleteFunc(all, func(s rounds.Difference) bool { return !slices.Contains(a.needs, s.Name()) })
+func (r *runner) Settings(a attempt) string {
+	all, head := r.Config.Differences(&a.Plan), "config: this run used "
+	if a.Needs != nil {
+		all = slices.DeleteFunc(all, func(s rounds.Difference) bool { return !slices.Contains(a.Needs, s.Name()) })
 		head = "config: needed to reproduce this, but not necessarily wrong: "
 	}
-	if len(all) == 0 || a.needs == nil && !r.cfg.live {
+	if len(all) == 0 || a.Needs == nil && !r.Config.Live {
 		return ""
 	}
 	return head + strings.Join(xslices.Map(all, rounds.Difference.String), ", ") + "\n"

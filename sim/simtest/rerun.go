@@ -7,26 +7,26 @@ import (
 	"trial/internal/service/promise"
 )
 
-// explained settles the cause of a failure that a kill has hidden; see promise.Rerun. It runs the attempt without that kill, and then
+// Explained settles the cause of a failure that a kill has hidden; see promise.Rerun. It runs the attempt without that kill, and then
 // calls again with the result. What identifies the failure stays, because accepted failures get no such runs.
-func (r *runner) explained(a attempt, o outcome, again func(attempt) outcome) outcome {
+func (r *runner) Explained(a attempt, o outcome, again func(attempt) outcome) outcome {
 	kill := o.FirstLoss.Kill
-	if !o.FirstLoss.NeedsRerun() || !r.repeats() || o.endsTest() {
+	if !o.FirstLoss.NeedsRerun() || !r.repeats() || o.EndsTest() {
 		return o
 	}
-	control := r.repeat(a.without(*kill), "")
+	control := r.Repeat(a.Without(*kill), "")
 	switch {
-	case slices.ContainsFunc(control.script.story, func(f promise.Fault) bool { return f.At == kill.At && f.Text == kill.Text }): // another fault caused it
-	case control.key() == "" && len(control.Met.Accepted)+len(control.Met.Surveyed) == 0:
+	case slices.ContainsFunc(control.Script.Story, func(f promise.Fault) bool { return f.At == kill.At && f.Text == kill.Text }): // another fault caused it
+	case control.Key() == "" && len(control.Met.Accepted)+len(control.Met.Surveyed) == 0:
 		a.Rerun = ledger.RerunProcessed
-	case control.key() == o.key():
+	case control.Key() == o.Key():
 		a.Rerun = o.FirstLoss.After(control.FirstLoss)
 	}
 	if a.Rerun == 0 {
 		return o
 	}
 	second := again(a)
-	if second.key() != o.key() {
+	if second.Key() != o.Key() {
 		return o
 	}
 	second.Mistakes = o.Mistakes

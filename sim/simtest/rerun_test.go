@@ -45,13 +45,13 @@ func TestARerunWithoutTheKillSettlesTheCause(t *testing.T) {
 	for _, retries := range []bool{true, false} {
 		r, a, first := try(t, Config{Topics: orders, Brokers: 1, Faults: NoFaults}, killedAfterItsCommit(retries))
 		if !first.FirstLoss.NeedsRerun() || first.Told.CauseCode != "" {
-			t.Fatalf("one run cannot show the cause: %v", first.fails)
+			t.Fatalf("one run cannot show the cause: %v", first.Fails)
 		}
-		o := r.explained(a, first, func(a attempt) outcome { return r.repeat(a, "") })
+		o := r.Explained(a, first, func(a attempt) outcome { return r.Repeat(a, "") })
 		if isEarly := o.Told.CauseCode == "commit-before-work"; isEarly != retries {
-			t.Errorf("with retries=%v: %v", retries, o.fails)
+			t.Errorf("with retries=%v: %v", retries, o.Fails)
 		}
-		if key := o.key(); !slices.EqualFunc(o.Mistakes[key], first.Mistakes[key], func(x, y baseline.Entry) bool { return x.ID() == y.ID() }) {
+		if key := o.Key(); !slices.EqualFunc(o.Mistakes[key], first.Mistakes[key], func(x, y baseline.Entry) bool { return x.ID() == y.ID() }) {
 			t.Errorf("the rerun has changed the baseline entry to %v", o.Mistakes[key])
 		}
 	}

@@ -46,24 +46,24 @@ func Run[F Function](t *testing.T, cfg Config, fn F) {
 
 // newTest returns the test for a Function or a LiveFunction. Its caller's caller is the user's code.
 func newTest(name string, cfg Config, fn any) *test {
-	x := &test{name: name}
+	x := &test{Name: name}
 	switch f := fn.(type) {
 	case func(*Cluster):
-		x.fn = steppedFunction(func(c *Cluster) error { f(c); return nil })
+		x.Function = steppedFunction(func(c *Cluster) error { f(c); return nil })
 	case func(*Cluster) error:
-		x.fn = steppedFunction(f)
+		x.Function = steppedFunction(f)
 	case func(*LiveCluster):
-		x.fn = liveFunction(func(c *Cluster) error { f(&LiveCluster{c}); return nil })
+		x.Function = liveFunction(func(c *Cluster) error { f(&LiveCluster{c}); return nil })
 	case func(*LiveCluster) error:
-		x.fn = liveFunction(func(c *Cluster) error { return f(&LiveCluster{c}) })
+		x.Function = liveFunction(func(c *Cluster) error { return f(&LiveCluster{c}) })
 	}
-	_, isLive := x.fn.(liveFunction)
-	if x.cfg = cfg.internal().withDefaults(isLive); debugged() { // a breakpoint stops virtual time
-		x.cfg.Patience = 1000 * time.Hour
+	_, isLive := x.Function.(liveFunction)
+	if x.Config = cfg.internal().WithDefaults(isLive); debugged() { // a breakpoint stops virtual time
+		x.Config.Patience = 1000 * time.Hour
 	}
 	file, _ := runtime.FuncForPC(reflect.ValueOf(fn).Pointer()).FileLine(reflect.ValueOf(fn).Pointer())
 	_, caller, _, _ := runtime.Caller(2)
-	x.dirs = []string{path.Dir(file), path.Dir(caller)}
+	x.Dirs = []string{path.Dir(file), path.Dir(caller)}
 	return x
 }
 
@@ -77,14 +77,14 @@ func (steppedFunction) TakeMessages(t testing.TB) (undo func()) { return divertM
 func (fn steppedFunction) Play(_ testing.TB, r *test, a attempt, h hooks) {
 	var o outcome
 	c, done := newCluster(r, a, h), make(chan struct{})
-	hasFailed := func() bool { return r.tb != nil && !r.cfg.isParallel() && r.tb.Failed() }
+	hasFailed := func() bool { return r.TB != nil && !r.Config.IsParallel() && r.TB.Failed() }
 	hadFailed := hasFailed()
 	go func() {
 		opts := h.Options
 		rec := newRecorder(a.Files, &opts)
 		opts.Margin, opts.Screened = true, a.Screened
 		c.open(a, opts)
-		plays := len(c.log.fails) == 0 && c.stage.Err() == nil
+		plays := len(c.log.Fails) == 0 && c.stage.Err() == nil
 		endCase := c.beginCase()
 		defer func() {
 			if plays {
@@ -92,7 +92,7 @@ func (fn steppedFunction) Play(_ testing.TB, r *test, a attempt, h hooks) {
 			}
 			endCase()
 			o = c.finish()
-			rec.write(c, a.plan, &o)
+			rec.write(c, a.Plan, &o)
 			c.endThreads()
 			c.over.Store(true)
 			close(done)
@@ -107,8 +107,8 @@ func (fn steppedFunction) Play(_ testing.TB, r *test, a attempt, h hooks) {
 		h.Done(*blocked)
 		return
 	}
-	if o.key() == "" && !hadFailed && hasFailed() { // it stays failed, so no other run can show this
-		o.fails = []failure{{failedT, unknown, "the test failed in this run, through t.Fail, a subtest or a data race"}}
+	if o.Key() == "" && !hadFailed && hasFailed() { // it stays failed, so no other run can show this
+		o.Fails = []failure{{Key: failedT, At: unknown, Text: "the test failed in this run, through t.Fail, a subtest or a data race"}}
 	}
 	h.Done(o)
 }
@@ -116,7 +116,7 @@ func (fn steppedFunction) Play(_ testing.TB, r *test, a attempt, h hooks) {
 // open starts the simulation of a run of Run.
 func (c *Cluster) open(a attempt, opts run.RunOptions) {
 	var p plan.Plan
-	p, c.clientFaults.list = splitFaults(a.plan)
+	p, c.clientFaults.list = splitFaults(a.Plan)
 	c.stage = run.Open(p, opts)
 	c.park()
 	run.TapClients(c.stage)
@@ -134,29 +134,29 @@ func (c *Cluster) open(a attempt, opts run.RunOptions) {
 
 // finish ends a run of Run.
 func (c *Cluster) finish() outcome {
-	o := outcome{panicked: c.exit.panicked, aims: c.aims()}
+	o := outcome{Panicked: c.exit.panicked, Aims: c.aims()}
 	if c.steps != nil {
-		o.pairs = c.steps.pairs
+		o.Pairs = c.steps.Pairs
 	}
 	if c.clientFaults.begun {
 		c.seen.Machines = len(run.Machines(c.stage))
 	}
 	c.halted = true
-	if c.exit.skipped && len(c.log.fails) == 0 {
+	if c.exit.skipped && len(c.log.Fails) == 0 {
 		c.stage.Abandon()
-		return outcome{output: c.exit.skipText, seen: seen{Skipped: true, Draws: c.seen.Draws, Discarded: c.seen.Discarded}}
-	} else if c.stepping || len(c.log.fails) > 0 && c.log.fails[0].Key == c.attempt.EndsAt { // the first means that the function has ended inside an event
+		return outcome{Output: c.exit.skipText, seen: seen{Skipped: true, Draws: c.seen.Draws, Discarded: c.seen.Discarded}}
+	} else if c.stepping || len(c.log.Fails) > 0 && c.log.Fails[0].Key == c.attempt.EndsAt { // the first means that the function has ended inside an event
 		c.stage.Abandon()
-	} else if c.attempt.SkipsFinalChecks && c.log.script.count == 0 && c.stage.Err() == nil {
-		o.result.Events = run.EventsSoFar(c.stage)
+	} else if c.attempt.SkipsFinalChecks && c.log.Script.Count == 0 && c.stage.Err() == nil {
+		o.Result.Events = run.EventsSoFar(c.stage)
 		c.stage.Abandon()
 	} else {
 		c.stage.EndMachines()
 		run.RestartStopping(c.stage)
-		o.result = c.stage.Finish()
-		c.verdict(&o.result)
+		o.Result = c.stage.Finish()
+		c.verdict(&o.Result)
 		// Refused records are not an error here: the function decides whether they are.
-		c.bookTraffic(o.result.Verdict != run.Empty || o.result.Acked > 0 || o.result.Delivered > 0, "no record was acknowledged or delivered")
+		c.bookTraffic(o.Result.Verdict != run.Empty || o.Result.Acked > 0 || o.Result.Delivered > 0, "no record was acknowledged or delivered")
 		c.surveyServices()
 	}
 	for _, s := range c.services {
@@ -173,9 +173,9 @@ func (c *Cluster) finish() outcome {
 // newCluster returns the cluster of a run, without its simulation.
 func newCluster(r *test, a attempt, h hooks) *Cluster {
 	return &Cluster{
-		test: r, cfg: r.cfg, attempt: a, sink: h.Note, seen: seen{Screened: a.Screened}, brokers: a.plan.BrokerNames(),
-		topicNames: xslices.Map(r.cfg.Topics, func(t topicConfig) string { return t.Name }),
-		rng:        rand.New(rand.NewPCG(a.plan.Seed, 1)), waiting: map[string]string{}, replicas: map[string]*replica{},
+		test: r, cfg: r.Config, attempt: a, sink: h.Note, seen: seen{Screened: a.Screened}, brokers: a.Plan.BrokerNames(),
+		topicNames: xslices.Map(r.Config.Topics, func(t topicConfig) string { return t.Name }),
+		rng:        rand.New(rand.NewPCG(a.Plan.Seed, 1)), waiting: map[string]string{}, replicas: map[string]*replica{},
 	}
 }
 
@@ -216,7 +216,7 @@ func (c *Cluster) play(fn func(*Cluster) error) {
 	c.seen.Complete = err == nil
 	c.mu.Unlock()
 	if err != nil {
-		c.failed(failure{"returned error", c.now(), "the function returned: " + err.Error()})
+		c.failed(failure{Key: "returned error", At: c.now(), Text: "the function returned: " + err.Error()})
 		return
 	}
 	if c.live != nil && !c.Failed() {
@@ -235,7 +235,7 @@ func (c *Cluster) panicked(p any) {
 // ending records how the function ended.
 func (c *Cluster) ending() {
 	if e := &c.exit; e.panicked != nil {
-		c.failed(failure{panicKey + e.at, c.now(), fmt.Sprintf("%s: panic: %v", e.at, e.panicked)})
+		c.failed(failure{Key: panicKey + e.at, At: c.now(), Text: fmt.Sprintf("%s: panic: %v", e.at, e.panicked)})
 	}
 }
 
@@ -249,22 +249,22 @@ func (c *Cluster) verdict(r *run.Result) {
 	c.seen.Durability = durability{Margin: r.Margin, Risks: r.Risks, Lost: r.Lost > 0 || len(r.LossesIn) > 0}
 	onlyLost := r.First() == run.LossRule
 	switch {
-	case r.Verdict == run.Empty, r.Verdict == run.Exhausted && len(c.log.fails) > 0: // a loop leaves a long history
+	case r.Verdict == run.Empty, r.Verdict == run.Exhausted && len(c.log.Fails) > 0: // a loop leaves a long history
 	case len(r.Violations) > 0 && !onlyLost:
 		v := r.Violations[0]
 		c.seen.BreaksRule = true
-		f := failure{v.Rule, v.At, fmt.Sprintf("rule %s: %s", checks.RuleTitle(v.Rule), c.named(v.Reason))}
+		f := failure{Key: v.Rule, At: v.At, Text: fmt.Sprintf("rule %s: %s", checks.RuleTitle(v.Rule), c.named(v.Reason))}
 		if v.Rule == panicRule && c.cfg.Engine != nil {
 			f.Text += "\n  " + strings.Join(v.Events, "\n  ") // its stack
 		}
 		// A violation from before the function failed comes first.
-		i := slices.IndexFunc(c.log.fails, func(f failure) bool { return f.At > v.At })
+		i := slices.IndexFunc(c.log.Fails, func(f failure) bool { return f.At > v.At })
 		if i < 0 {
-			i = len(c.log.fails)
+			i = len(c.log.Fails)
 		}
-		c.log.fails = slices.Insert(c.log.fails, i, f)
+		c.log.Fails = slices.Insert(c.log.Fails, i, f)
 	case r.Failed() && !onlyLost:
-		c.log.fails = append(c.log.fails, failure{string(r.Verdict), at, string(r.Verdict) + ": " + r.Note})
+		c.log.Fails = append(c.log.Fails, failure{Key: string(r.Verdict), At: at, Text: string(r.Verdict) + ": " + r.Note})
 	default:
 		c.judgeLosses(r)
 	}

@@ -19,15 +19,15 @@ const (
 // runStory tells what led to the violation of a rule, or how a record was lost within what the configuration allows.
 func (c *Cluster) runStory(o *outcome, rec *recording.Recording) string {
 	v := rec.Result.Violations
-	rule := len(v) > 0 && v[0].Rule != panicRule && slices.ContainsFunc(o.fails, func(f failure) bool { return f.Key == v[0].Rule })
-	lost := slices.IndexFunc(o.fails, func(f failure) bool { return f.Key == losslessKey })
+	rule := len(v) > 0 && v[0].Rule != panicRule && slices.ContainsFunc(o.Fails, func(f failure) bool { return f.Key == v[0].Rule })
+	lost := slices.IndexFunc(o.Fails, func(f failure) bool { return f.Key == losslessKey })
 	if !rule && (lost < 0 || rec.Result.Lost == 0) {
 		return ""
 	}
 	if !rule {
 		if loss, ok := c.lossToTell(rec, lost == 0); ok {
-			o.fails[lost].Text = c.withExample(o.fails[lost].Text, rec, loss, lost == 0)
-			return o.storyText(loss.Story, mostLossLines, lost == 0)
+			o.Fails[lost].Text = c.withExample(o.Fails[lost].Text, rec, loss, lost == 0)
+			return o.StoryText(loss.Story, mostLossLines, lost == 0)
 		}
 	}
 	s := explain.Verdict(rec)
@@ -35,7 +35,7 @@ func (c *Cluster) runStory(o *outcome, rec *recording.Recording) string {
 		return ""
 	}
 	s.Why = ""
-	return o.storyText(s, mostStoryLines, rule && o.key() == v[0].Rule || lost == 0)
+	return o.StoryText(s, mostStoryLines, rule && o.Key() == v[0].Rule || lost == 0)
 }
 
 // lossToTell returns the first lost record. If the report begins with a failed check, it prefers the record which that names.

@@ -13,15 +13,15 @@ import (
 // runTest is simtest.Run and simtest.Live. In a child process it makes only the run that the parent has asked for.
 func runTest(t *testing.T, x *test) {
 	t.Helper()
-	x.call = gotest.CountCall(t)
-	defer x.reportTo(t)()
-	if x.cfg.live && runDir != "" {
+	x.Call = gotest.CountCall(t)
+	defer x.ReportTo(t)()
+	if x.Config.Live && runDir != "" {
 		serveParent(t, x)
 		return
 	}
 	r := runnerOf(x)
 	r.prepare(t)
-	r.newExecutor(t).runAll()
+	r.NewExecutor(t).RunAll()
 }
 
 // runner makes the runs of one test.
@@ -29,7 +29,7 @@ type runner struct {
 	*test
 	*totals
 	procs *processes // nil if the runs happen in this process
-	seeds gotest.Seeds
+	Seeds gotest.Seeds
 
 	shrunk   bool // one failure was shrunk: others are only reported
 	found    bool // the failure of Config.WantCode or Config.WantFailure
@@ -39,8 +39,8 @@ type runner struct {
 // runnerOf returns a runner whose runs happen in this process.
 func runnerOf(x *test) *runner {
 	r := &runner{test: x, totals: &totals{}}
-	if x.cfg.Plan != nil {
-		x.cfg.Plan = r.watching(x.cfg.Plan)
+	if x.Config.Plan != nil {
+		x.Config.Plan = r.watching(x.Config.Plan)
 	}
 	return r
 }
@@ -48,7 +48,7 @@ func runnerOf(x *test) *runner {
 // prepare chooses where the runs of Live happen.
 func (r *runner) prepare(t testing.TB) {
 	t.Helper()
-	if !r.cfg.live || r.cfg.check() != nil { // a wrong config must not wait for the build
+	if !r.Config.Live || r.Config.Check() != nil { // a wrong config must not wait for the build
 		return
 	}
 	var gap string
@@ -61,20 +61,20 @@ func (r *runner) prepare(t testing.TB) {
 func (r *runner) once(t testing.TB, a attempt) outcome {
 	return r.withoutAccepted(a, r.withReferences(a, func(a attempt) outcome {
 		if r.procs != nil {
-			return r.procs.run(a)
+			return r.procs.Run(a)
 		}
 		return r.here(t, a)
 	}))
 }
 
-// repeat is once for a test whose runs repeat. A failure with the key want ends the run at once.
-func (r *runner) repeat(a attempt, want string) outcome {
+// Repeat is once for a test whose runs repeat. A failure with the key want ends the run at once.
+func (r *runner) Repeat(a attempt, want string) outcome {
 	a.EndsAt = want
 	return r.once(nil, a)
 }
 
-// traced is repeat with artifacts.
-func (r *runner) traced(t testing.TB, a attempt, files artifacts) outcome {
+// Traced is repeat with artifacts.
+func (r *runner) Traced(t testing.TB, a attempt, files artifacts) outcome {
 	a.Files = files
 	return r.once(t, a)
 }
@@ -83,8 +83,8 @@ func (r *runner) traced(t testing.TB, a attempt, files artifacts) outcome {
 func (r *runner) here(t testing.TB, a attempt) (o outcome) {
 	h, hasEnded := hooks{Done: func(done outcome) { o = done }}, false
 	defer func() {
-		if !hasEnded && o.key() != "" { // a bubble panics if goroutines of the run are left
-			t.Error(escape.Text(r.describe(a, &o, &o, shrinking{})))
+		if !hasEnded && o.Key() != "" { // a bubble panics if goroutines of the run are left
+			t.Error(escape.Text(r.Describe(a, &o, &o, shrinking{})))
 		}
 	}()
 	if a.Files.Trace != "" {
@@ -97,7 +97,7 @@ func (r *runner) here(t testing.TB, a attempt) (o outcome) {
 			}
 		}()
 	}
-	r.fn.Play(t, r.test, a, h)
+	r.Function.Play(t, r.test, a, h)
 	hasEnded = true
 	return o
 }
@@ -106,6 +106,6 @@ func (r *runner) here(t testing.TB, a attempt) (o outcome) {
 const weakRuntime = "deterministic runtime"
 
 // repeats reports whether a second run of an attempt is the same.
-func (r *runner) repeats() bool { return !r.cfg.live || r.procs.deterministic() && r.procs != nil }
+func (r *runner) repeats() bool { return !r.Config.Live || r.procs.Deterministic() && r.procs != nil }
 
-func (r *runner) repeatWhole(a attempt) outcome { return r.repeat(a, "") }
+func (r *runner) RepeatWhole(a attempt) outcome { return r.Repeat(a, "") }

@@ -29,7 +29,7 @@ var scopes sync.Map // from traceback.Family to *scope
 // enterScope labels the calling goroutine, and those that it starts, as code of a machine in this run. The deadlock watchdog reads current.
 func (c *Cluster) enterScope(machine string, current *atomic.Pointer[scope]) (leave func()) {
 	s := &scope{c, machine, traceback.Self(), traceback.Current().ID}
-	family := traceback.NewFamily("test", c.test.name, "seed", plan.SeedString(c.attempt.plan.Seed), "in", s.name())
+	family := traceback.NewFamily("test", c.test.Name, "seed", plan.SeedString(c.attempt.Plan.Seed), "in", s.name())
 	catchExits()
 	current.Store(s)
 	scopes.Store(family, s)
@@ -61,7 +61,7 @@ func (c *Cluster) checkGoroutine() {
 		return
 	}
 	if s := currentScope(); s != nil && s.machine != "" && !s.isMain() {
-		c.failed(failure{unsimulated, unknown, fmt.Sprintf("%s: %s called simtest from a goroutine that it started, as errgroup does. "+
+		c.failed(failure{Key: unsimulated, At: unknown, Text: fmt.Sprintf("%s: %s called simtest from a goroutine that it started, as errgroup does. "+
 			"In Run, a service has a single goroutine; test concurrent code with simtest.Live", c.where(), s.machine)})
 		c.stop()
 	}
@@ -74,7 +74,7 @@ var catchExits = sync.OnceFunc(func() { process.Redirect("os.runtime_beforeExit"
 
 func beforeExit(code int) {
 	if s := currentScope(); s != nil {
-		at, callee := s.c.test.callOfUser()
+		at, callee := s.c.test.CallOfUser()
 		s.c.fatal(at, "%s called %s, which exits with status %d; return an error instead", s.name(), callee, code)
 	}
 	(*realBeforeExit.Load())(code)
@@ -83,10 +83,10 @@ func beforeExit(code int) {
 // frozen returns the failure of a scope that has kept virtual time from passing, and its goroutine.
 func (s *scope) frozen() (failure, goroutine) {
 	g := *cmp.Or(xslices.Find(allStacks(), func(g *goroutine) bool { return g.ID == s.number }), &goroutine{})
-	f := failure{frozenKey, unknown, fmt.Sprintf("virtual time has stopped: %s did not call a blocking simtest method for %v of real time (%s). "+
+	f := failure{Key: frozenKey, At: unknown, Text: fmt.Sprintf("virtual time has stopped: %s did not call a blocking simtest method for %v of real time (%s). "+
 		"In Run, code must not wait for a channel, a lock or time.Sleep; use Process.Sleep or Await, or simtest.Live. If it is only slow, raise Config.Patience",
 		s.name(), s.c.cfg.Patience, g.Status())}
-	s.c.test.place(&f, g)
+	s.c.test.Place(&f, g)
 	return f, g
 }
 
@@ -95,7 +95,7 @@ func (c *Cluster) awaitRun(done <-chan struct{}) (blocked *outcome) {
 	progress := func() int64 {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		return int64(len(c.log.script.calls))
+		return int64(len(c.log.Script.Calls))
 	}
 	for range stalls(done, c.cfg.Patience, progress) {
 		s := c.scope.Load()
@@ -103,12 +103,12 @@ func (c *Cluster) awaitRun(done <-chan struct{}) (blocked *outcome) {
 			continue
 		}
 		f, g := s.frozen()
-		waiter := xslices.Find(g.frames, func(f *frame) bool { return c.test.originOf(f.fn, f.file) != memory.Standard })
-		if (g.waitsForChannel() || g.waitsForLock()) && waiter != nil && c.test.originOf(waiter.fn, waiter.file) != memory.Simulator {
+		waiter := xslices.Find(g.Frames, func(f *frame) bool { return c.test.OriginOf(f.Fn, f.File) != memory.Standard })
+		if (g.WaitsForChannel() || g.WaitsForLock()) && waiter != nil && c.test.OriginOf(waiter.Fn, waiter.File) != memory.Simulator {
 			c.failed(f)
 			c.mu.Lock()
 			defer c.mu.Unlock()
-			return &outcome{journal: journal{fails: slices.Clone(c.log.fails), script: c.log.script, lines: c.log.lines}}
+			return &outcome{journal: journal{Fails: slices.Clone(c.log.Fails), Script: c.log.Script, Lines: c.log.Lines}}
 		}
 	}
 	return nil

@@ -58,8 +58,8 @@ func TestPackageTimeFollowsVirtualTime(t *testing.T) {
 		<-time.After(time.Millisecond)
 		isComplete = true
 	})
-	if o.key() != "" || len(o.Gaps) > 0 || !isComplete {
-		t.Errorf("failures %v, gaps %v", o.fails, o.Gaps)
+	if o.Key() != "" || len(o.Gaps) > 0 || !isComplete {
+		t.Errorf("failures %v, gaps %v", o.Fails, o.Gaps)
 	}
 	if allocs := testing.AllocsPerRun(10, func() { _ = time.Now() }); allocs > 0 {
 		t.Errorf("time.Now allocates %v times", allocs)
@@ -104,8 +104,8 @@ func TestTheRealClockIsACoverageGap(t *testing.T) {
 		for _, gap := range o.Gaps {
 			got += gap.Text
 		}
-		if o.key() != "" || !regexp.MustCompile(want).MatchString(got) {
-			t.Errorf("failures %v, gaps %q, want %s", o.fails, got, want)
+		if o.Key() != "" || !regexp.MustCompile(want).MatchString(got) {
+			t.Errorf("failures %v, gaps %q, want %s", o.Fails, got, want)
 		}
 	}
 }
@@ -140,16 +140,16 @@ func TestLockedThreadsRun(t *testing.T) {
 		})
 		c.RunFor(5 * time.Second)
 	}))
-	if o.key() != "" || slept != 2 {
-		t.Errorf("%d instances slept: %v", slept, o.fails)
+	if o.Key() != "" || slept != 2 {
+		t.Errorf("%d instances slept: %v", slept, o.Fails)
 	}
 }
 
 func TestAnExitFailsOnlyItsRun(t *testing.T) {
 	needRedirects(t)
 	_, o := inService(t, func(*Cluster, *Process) { log.New(new(strings.Builder), "", 0).Fatal("no database") })
-	if o.key() == "" || !regexp.MustCompile(`^scope_test.go:\d+: app-1 called log.*Fatal`).MatchString(o.fails[0].Text) {
-		t.Error(o.fails)
+	if o.Key() == "" || !regexp.MustCompile(`^scope_test.go:\d+: app-1 called log.*Fatal`).MatchString(o.Fails[0].Text) {
+		t.Error(o.Fails)
 	}
 }
 
@@ -161,19 +161,19 @@ func TestAServiceHasOneGoroutine(t *testing.T) {
 		}
 		wg.Wait()
 	})
-	if o.key() != unsimulated || !regexp.MustCompile(`^scope_test.go:\d+: app-1 `).MatchString(o.fails[0].Text) {
-		t.Error(o.fails)
+	if o.Key() != unsimulated || !regexp.MustCompile(`^scope_test.go:\d+: app-1 `).MatchString(o.Fails[0].Text) {
+		t.Error(o.Fails)
 	}
 }
 
 func TestAFunctionThatBlocksFails(t *testing.T) {
 	cfg := Config{Topics: orders, Brokers: 1, Idle: true, Patience: 10 * time.Millisecond}
 	_, _, o := try(t, cfg, withError(func(*Cluster) { <-make(chan int) }))
-	if !o.endsTest() || !strings.HasPrefix(o.key(), frozenKey+" scope_test.go:") {
-		t.Error(o.fails)
+	if !o.EndsTest() || !strings.HasPrefix(o.Key(), frozenKey+" scope_test.go:") {
+		t.Error(o.Fails)
 	}
-	if _, _, o := try(t, cfg, withError(func(*Cluster) { time.Sleep(50 * time.Millisecond) })); o.key() != "" {
-		t.Error(o.fails)
+	if _, _, o := try(t, cfg, withError(func(*Cluster) { time.Sleep(50 * time.Millisecond) })); o.Key() != "" {
+		t.Error(o.Fails)
 	}
 }
 

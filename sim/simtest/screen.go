@@ -7,12 +7,12 @@ import "sync/atomic"
 // suspicious. Both runs have the same events until the function returns.
 
 // screening counts the screened runs of a test.
-type screening struct{ runs, repeated atomic.Int64 }
+type screening struct{ runs, Repeated atomic.Int64 }
 
 // mayScreen is false once so many runs have needed a repeat that screening costs more than it saves.
 func (r *runner) mayScreen() bool {
 	const tolerated = 3
-	return !r.cfg.testsBrokers() && r.repeats() && !r.isSingle && r.screening.repeated.Load() < tolerated+r.screening.runs.Load()/8
+	return !r.Config.TestsBrokers() && r.repeats() && !r.isSingle && r.Screening.Repeated.Load() < tolerated+r.Screening.runs.Load()/8
 }
 
 // needsAllRules reports whether a run was screened, and has a failure, a warning or a sign of loss.
@@ -21,16 +21,16 @@ func (r *runner) needsAllRules(o *outcome) bool {
 		return false
 	}
 	warns := len(o.Repaired.Exits)+len(o.Repaired.Outputs)+len(o.Weaknesses)+len(o.Met.Accepted)+o.CutShort > 0
-	if r.screening.runs.Add(1); o.key() == "" && !warns && !o.Durability.Lost || o.endsTest() {
+	if r.Screening.runs.Add(1); o.Key() == "" && !warns && !o.Durability.Lost || o.EndsTest() {
 		return false
 	}
-	r.screening.repeated.Add(1)
+	r.Screening.Repeated.Add(1)
 	return true
 }
 
 // showsScreened reports whether screened runs can reproduce a failure.
 func (r *runner) showsScreened(o *outcome) bool {
-	return !r.cfg.testsBrokers() && !o.BreaksRule && len(o.Weaknesses) == 0
+	return !r.Config.TestsBrokers() && !o.BreaksRule && len(o.Weaknesses) == 0
 }
 
 // isSampled reports whether the seed with an index has all rules, and is repeated to check determinism. These checks find nearly all

@@ -36,11 +36,11 @@ func TestASeedHasFewEventsAndAllocations(t *testing.T) {
 	runtime.ReadMemStats(&before)
 	var events uint64
 	for seed := range uint64(seeds) {
-		a := r.inputOf(seed).attempt
+		a := r.InputOf(seed).attempt
 		a.Screened = true
-		o := r.repeat(a, "")
-		if events += uint64(o.result.Events); o.key() != "" {
-			t.Fatal(o.fails[0].Text)
+		o := r.Repeat(a, "")
+		if events += uint64(o.Result.Events); o.Key() != "" {
+			t.Fatal(o.Fails[0].Text)
 		}
 	}
 	runtime.ReadMemStats(&after)
@@ -51,16 +51,16 @@ func TestASeedHasFewEventsAndAllocations(t *testing.T) {
 
 func TestScreeningSkipsOnlyTheRulesAboutBrokers(t *testing.T) {
 	r := newRunner(t.Name(), screenedConfig, billOrders)
-	a := r.inputOf(1).attempt
-	full := r.repeat(a, "")
+	a := r.InputOf(1).attempt
+	full := r.Repeat(a, "")
 	a.Screened = true
-	screened := r.repeat(a, "")
+	screened := r.Repeat(a, "")
 	if why := differ(&full, &screened); why != "" {
 		t.Error(why)
 	}
 	evaluated := func(o *outcome) map[string]int64 {
 		counts := map[string]int64{}
-		for _, e := range o.result.Evaluations {
+		for _, e := range o.Result.Evaluations {
 			counts[e.Rule] = e.Evaluated
 		}
 		return counts
@@ -89,11 +89,11 @@ func TestASuspiciousSeedIsRepeatedWithAllRules(t *testing.T) {
 			runs++
 			send(c)
 			x.end(c)
-		}).newExecutor(t)
-		got := &ran{in: e.inputOf(1)}
-		e.runAndCompare(got, got.in.attempt)
-		if runs != x.runs || got.Screened != (runs == 1) || got.differs != "" {
-			t.Errorf("%s: %d runs, screened: %v %s", name, runs, got.Screened, got.differs)
+		}).NewExecutor(t)
+		got := &ran{In: e.InputOf(1)}
+		e.RunAndCompare(got, got.In.attempt)
+		if runs != x.runs || got.Screened != (runs == 1) || got.Differs != "" {
+			t.Errorf("%s: %d runs, screened: %v %s", name, runs, got.Screened, got.Differs)
 		}
 	}
 }
@@ -120,9 +120,9 @@ func TestTheRunWithoutFaultsIsNotCountedAmongThePasses(t *testing.T) {
 		send(c)
 		c.RunFor(time.Minute)
 	})
-	r.screening.repeated.Store(100) // no run is screened
-	x := r.newExecutor(t)
-	if x.runAll(); x.passes == 0 || x.complete != x.passes {
-		t.Errorf("%d passes, %d with all rules", x.passes, x.complete)
+	r.Screening.Repeated.Store(100) // no run is screened
+	x := r.NewExecutor(t)
+	if x.RunAll(); x.Passes == 0 || x.Complete != x.Passes {
+		t.Errorf("%d passes, %d with all rules", x.Passes, x.Complete)
 	}
 }

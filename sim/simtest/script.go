@@ -13,21 +13,21 @@ import (
 
 // script records the calls of the test function.
 type script struct {
-	calls []methodCall
-	count int // faults of the function so far
-	story promise.Faults
-	steps promise.FaultSteps // of the compound faults in story
-	tally tally
-	// repeated are the faults of later fault phases, as lines of a plan.
-	repeated []string
-	// suspects are the faults that the first failure names.
-	suspects promise.Faults
-	// instances are those that each K of "service K" has meant.
-	instances map[string][]string
+	Calls []methodCall
+	Count int // faults of the function so far
+	Story promise.Faults
+	Steps promise.FaultSteps // of the compound faults in story
+	Tally tally
+	// Repeated are the faults of later fault phases, as lines of a plan.
+	Repeated []string
+	// Suspects are the faults that the first failure names.
+	Suspects promise.Faults
+	// Instances are those that each K of "service K" has meant.
+	Instances map[string][]string
 
-	sizes []size // chosen so far
+	Sizes []size // chosen so far
 
-	unbuilt *goprogram.Request // see noteBuild
+	Unbuilt *goprogram.Request // see noteBuild
 }
 
 // methodCall is a call of the function or of a service, for the comparison of two runs.
@@ -45,18 +45,18 @@ func (s *script) faultList(list promise.Faults) string {
 
 func (s *script) faultSteps(list promise.Faults) (steps []explain.Step) {
 	for _, f := range list {
-		for _, x := range text.FaultSteps(s.steps, f) {
+		for _, x := range text.FaultSteps(s.Steps, f) {
 			steps = append(steps, explain.Step{At: x.At, Text: x.Text})
 		}
 	}
 	return steps
 }
 
-// byName returns the faults of a run with names for their numbers. A number that has meant several instances stays, so the run
+// ByName returns the faults of a run with names for their numbers. A number that has meant several instances stays, so the run
 // remains the same.
-func (s *script) byName(list faults.Schedule) faults.Schedule {
+func (s *script) ByName(list faults.Schedule) faults.Schedule {
 	return retarget(list, func(t faults.Target) faults.Target {
-		if names := s.instances[t.Of]; t.Node == faults.Service && len(names) == 1 && mayBeInstance(names[0]) {
+		if names := s.Instances[t.Of]; t.Node == faults.Service && len(names) == 1 && mayBeInstance(names[0]) {
 			t.Of = names[0]
 		}
 		return t

@@ -34,16 +34,16 @@ func overtake(options ...func(*client.ProducerConfig)) func(*Cluster) error {
 func TestARetryThatIsOvertakenBreaksTheSendOrder(t *testing.T) {
 	cfg := Config{Brokers: 1, Topics: []Topic{{Name: "orders"}}}
 	_, _, o := try(t, cfg, overtake())
-	if o.key() != "" || !slices.ContainsFunc(o.Claims, func(x claim) bool { return x.Records == coverage.Records{Checked: 3} }) {
-		t.Errorf("an idempotent producer: %v, %+v", o.fails, o.Claims)
+	if o.Key() != "" || !slices.ContainsFunc(o.Claims, func(x claim) bool { return x.Records == coverage.Records{Checked: 3} }) {
+		t.Errorf("an idempotent producer: %v, %+v", o.Fails, o.Claims)
 	}
 	_, _, o = try(t, cfg, overtake(withoutIdempotence))
-	if len(o.fails) != 1 {
-		t.Fatalf("a producer without idempotence: %v", o.fails)
+	if len(o.Fails) != 1 {
+		t.Fatalf("a producer without idempotence: %v", o.Fails)
 	}
 	for _, fact := range []string{"orders-0@2", "orders-0@1", "retried"} {
-		if !strings.Contains(o.fails[0].Text, fact) {
-			t.Errorf("the report lacks %s: %v", fact, o.fails[0])
+		if !strings.Contains(o.Fails[0].Text, fact) {
+			t.Errorf("the report lacks %s: %v", fact, o.Fails[0])
 		}
 	}
 }
@@ -59,8 +59,8 @@ func TestTheSendOrderIgnoresAbortedRecords(t *testing.T) {
 		c.InSendOrder("orders")
 		return nil
 	})
-	if o.key() != "" || o.unchecked() == "" {
-		t.Errorf("one committed record has no order to check: %v, %+v", o.fails, o.Claims)
+	if o.Key() != "" || o.WhyUnchecked() == "" {
+		t.Errorf("one committed record has no order to check: %v, %+v", o.Fails, o.Claims)
 	}
 }
 

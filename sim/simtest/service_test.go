@@ -14,10 +14,10 @@ import (
 func failureOf(t *testing.T, fn func(*Cluster)) string {
 	t.Helper()
 	_, _, o := try(t, Config{Topics: orders, Idle: true}, withError(fn))
-	if len(o.fails) == 0 {
+	if len(o.Fails) == 0 {
 		return ""
 	}
-	return o.fails[0].Text
+	return o.Fails[0].Text
 }
 
 func TestTheLivesOfAService(t *testing.T) {
@@ -91,8 +91,8 @@ func TestAServiceThatBlocksIsNamed(t *testing.T) {
 		c.Service("app", 1, func(*Process) error { select {} })
 		c.RunFor(time.Second)
 	}))
-	if !o.endsTest() || !strings.HasPrefix(o.key(), frozenKey+" service_test.go:") || !strings.Contains(o.fails[0].Text, "app-1 ") {
-		t.Error(o.fails)
+	if !o.EndsTest() || !strings.HasPrefix(o.Key(), frozenKey+" service_test.go:") || !strings.Contains(o.Fails[0].Text, "app-1 ") {
+		t.Error(o.Fails)
 	}
 }
 
@@ -207,10 +207,10 @@ func TestWhichClientsRandomFaultsHit(t *testing.T) {
 			c.Producer("p").SendEvery(300*time.Millisecond, 100, "orders", func(int) (key, value string) { return "", "v" })
 			c.RunFor(30 * time.Second)
 		}))
-		if o.key() != "" {
-			t.Errorf("%s: %v", f, o.fails)
+		if o.Key() != "" {
+			t.Errorf("%s: %v", f, o.Fails)
 		}
-		return len(o.script.tally.of(ofClients)) > 0
+		return len(o.Script.Tally.Of(ofClients)) > 0
 	}
 	member := func(c *Cluster) { c.GroupConsumer("a", "g", "orders") }
 	service := func(c *Cluster) {
@@ -229,7 +229,7 @@ func TestWhichClientsRandomFaultsHit(t *testing.T) {
 
 func TestNoSeedWeakensAGuarantee(t *testing.T) {
 	for seed := range uint64(100) {
-		p, err := Config{Topics: orders, Faults: Everywhere, RandomConfigs: true}.ofRun().plan(seed)
+		p, err := Config{Topics: orders, Faults: Everywhere, RandomConfigs: true}.ofRun().PlanOf(seed)
 		if err != nil || p.Setting("producer.id.expiration.ms") != "" {
 			t.Fatalf("%v\n%s", err, p.String())
 		}

@@ -9,9 +9,9 @@ import (
 
 func TestServicesGetKafkasDefaults(t *testing.T) {
 	names := func(c Config, seed uint64) (names []string) {
-		p, err := c.ofLive().plan(seed)
+		p, err := c.ofLive().PlanOf(seed)
 		must(t, err)
-		for _, s := range c.ofLive().differences(&p) {
+		for _, s := range c.ofLive().Differences(&p) {
 			names = append(names, s.Name())
 		}
 		for _, s := range p.Settings {
@@ -44,10 +44,10 @@ func TestAFailureNamesTheSettingsThatItNeeds(t *testing.T) {
 	})
 	shrunk, _ := shrinkRun(t, r, a, o)
 	const want = "config: needed to reproduce this, but not necessarily wrong: max.message.bytes=100 of topic orders (default: 1048588)\n"
-	if got := r.settings(shrunk); got != want {
+	if got := r.Settings(shrunk); got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
-	if shrunk.plan.Setting("num.partitions") != "2" {
+	if shrunk.Plan.Setting("num.partitions") != "2" {
 		t.Error("the shrunk plan has lost a setting of the test")
 	}
 }
@@ -63,7 +63,7 @@ func TestASettingThatOnlyChangesOneRunIsNotNeeded(t *testing.T) {
 		}
 		return errors.New("a race")
 	})
-	if shrunk, _ := shrinkRun(t, r, a, o); len(shrunk.needs) > 0 {
-		t.Errorf("the failure needs %q", shrunk.needs)
+	if shrunk, _ := shrinkRun(t, r, a, o); len(shrunk.Needs) > 0 {
+		t.Errorf("the failure needs %q", shrunk.Needs)
 	}
 }

@@ -46,7 +46,7 @@ func TestAFailureNamesTheRecordsThatAShareGroupSkipped(t *testing.T) {
 			c.RunFor(20 * time.Second)
 			return fmt.Errorf("it got %d", len(w.Records()))
 		})
-		report := r.describe(a, &o, &o, shrinking{})
+		report := r.Describe(a, &o, &o, shrinking{})
 		if skips := groups == nil; strings.Contains(report, "it got 0") != skips || strings.Contains(report, "share.auto.offset.reset=earliest") != skips {
 			t.Errorf("with the groups %v:\n%s", groups, report)
 		}
@@ -63,8 +63,8 @@ func TestAPassNamesTheRecordsThatAShareGroupSkipped(t *testing.T) {
 			c.RunFor(20 * time.Second)
 			return nil
 		})
-		if r.passed(t, a, &o); o.key() != "" || (r.unshared != nil) != (groups == nil) {
-			t.Errorf("with the groups %v: %v, %q", groups, o.fails, r.unshared)
+		if r.Passed(t, a, &o); o.Key() != "" || (r.Unshared != nil) != (groups == nil) {
+			t.Errorf("with the groups %v: %v, %q", groups, o.Fails, r.Unshared)
 		}
 	}
 }
@@ -149,12 +149,12 @@ func TestMistakesWithShareConsumersAreExplained(t *testing.T) {
 			f(c)
 			return nil
 		})
-		if len(o.fails) == 0 || !strings.Contains(o.fails[0].Text, want) {
-			t.Errorf("%v, want %q", o.fails, want)
+		if len(o.Fails) == 0 || !strings.Contains(o.Fails[0].Text, want) {
+			t.Errorf("%v, want %q", o.Fails, want)
 		}
 	}
 	cfg := Config{Topics: orders, Groups: []Group{{Name: "g", Set: map[string]string{"share.delivery.count.limit": "99"}}}}
-	if _, err := cfg.ofRun().plan(1); err == nil || !strings.Contains(err.Error(), "group g: share.delivery.count.limit must be in the range") {
+	if _, err := cfg.ofRun().PlanOf(1); err == nil || !strings.Contains(err.Error(), "group g: share.delivery.count.limit must be in the range") {
 		t.Error(err)
 	}
 }

@@ -25,39 +25,39 @@ var controls = []probeOrder{
 
 // blameVariables replaces a failure that comes from shared variables. It examines each key once, because another failure ends the test anyway.
 func (r *runner) blameVariables(a attempt, o *outcome) {
-	if r.procs == nil || !r.procs.deterministic() || o.starts < 2 || o.frames == nil && !o.StandsStill || o.endsTest() || r.accepts(a, o) {
+	if r.procs == nil || !r.procs.Deterministic() || o.Starts < 2 || o.Frames == nil && !o.StandsStill || o.EndsTest() || r.accepts(a, o) {
 		return
 	}
-	why, known := r.blamed.Load(o.key())
+	why, known := r.blamed.Load(o.Key())
 	if !known {
 		why = r.compareWithFresh(a, o)
-		r.blamed.Store(o.key(), why)
+		r.blamed.Store(o.Key(), why)
 	}
 	if why != "" {
-		o.fails = noVerdict(why.(string))
+		o.Fails = noVerdict(why.(string))
 	}
 }
 
 // accepts reports whether the user has accepted the first failure of a run.
 func (r *runner) accepts(a attempt, o *outcome) bool {
-	return a.Tolerance != nil && !slices.ContainsFunc(r.mistakesAt(o, o.key()), func(e baseline.Entry) bool {
-		return len(a.Tolerance.Mistakes.Accepting(a.Tolerance.entry(e))) == 0
+	return a.Tolerance != nil && !slices.ContainsFunc(r.MistakesAt(o, o.Key()), func(e baseline.Entry) bool {
+		return len(a.Tolerance.Mistakes.Accepting(a.Tolerance.Entry(e))) == 0
 	})
 }
 
 // compareWithFresh says which variables cause a failure, or "".
 func (r *runner) compareWithFresh(a attempt, o *outcome) string {
 	for _, control := range controls {
-		fresh, cures := r.cures(a, control, o.key())
+		fresh, cures := r.cures(a, control, o.Key())
 		if cures && control.Apart > 0 { // the variables of libraries also change the order of goroutines, on which a true failure may depend
 			other := a
-			other.inOrder = !a.inOrder
-			_, cures = r.cures(other, control, o.key())
+			other.InOrder = !a.InOrder
+			_, cures = r.cures(other, control, o.Key())
 		}
 		if cures {
-			headline, _, _ := strings.Cut(o.fails[0].Text, "\n")
-			return r.sharedText(fresh.restored, o.frames) + "\n  " + headline
-		} else if control.Apart > 0 && fresh.key() == o.key() {
+			headline, _, _ := strings.Cut(o.Fails[0].Text, "\n")
+			return r.sharedText(fresh.Restored, o.Frames) + "\n  " + headline
+		} else if control.Apart > 0 && fresh.Key() == o.Key() {
 			break
 		}
 	}
@@ -66,7 +66,7 @@ func (r *runner) compareWithFresh(a attempt, o *outcome) string {
 
 func (r *runner) sharedText(restored []string, stack []frame) string {
 	return fmt.Sprintf("its instances and restarts share package variables, such as %s. %s. This failure disappears if each process starts with fresh variables:",
-		strings.Join(r.likeliest(restored, stack), ", "), realProcessText)
+		strings.Join(r.Likeliest(restored, stack), ", "), realProcessText)
 }
 
 // blameVariablesForStop rewords the warning about a stop that hangs only with shared variables. It stays a warning of its kind, because
@@ -78,15 +78,15 @@ func (r *runner) blameVariablesForStop(a attempt, stop exits.Stop, w *exits.Warn
 	}
 	for _, apart := range []time.Duration{0, startsApart} {
 		a.Probe = &probeOrder{Fresh: []memory.Origin{memory.Own}, Apart: apart}
-		fresh := r.repeat(a, "")
-		if len(fresh.restored) == 0 || !fresh.Complete || isOverdue(fresh) {
+		fresh := r.Repeat(a, "")
+		if len(fresh.Restored) == 0 || !fresh.Complete || isOverdue(fresh) {
 			continue
 		}
 		a.Probe = &probeOrder{Apart: apart}
-		shared := r.repeat(a, "")
+		shared := r.Repeat(a, "")
 		if isOverdue(shared) {
 			w.Stack = slices.Insert(w.Stack, 0, w.Headline)
-			w.Headline = fmt.Sprintf("the graceful shutdown of %s could not be tested, because %s", stop.Service, r.sharedText(fresh.restored, nil))
+			w.Headline = fmt.Sprintf("the graceful shutdown of %s could not be tested, because %s", stop.Service, r.sharedText(fresh.Restored, nil))
 			return
 		}
 	}
@@ -95,11 +95,11 @@ func (r *runner) blameVariablesForStop(a attempt, stop exits.Stop, w *exits.Warn
 // cures reports whether a control run gets past a failure that the same run has with shared variables.
 func (r *runner) cures(a attempt, control probeOrder, key string) (fresh outcome, ok bool) {
 	a.Probe = &control
-	fresh = r.repeat(a, key)
-	if len(fresh.restored) == 0 || fresh.Skipped || slices.Contains(fresh.keys(), key) {
+	fresh = r.Repeat(a, key)
+	if len(fresh.Restored) == 0 || fresh.Skipped || slices.Contains(fresh.Keys(), key) {
 		return fresh, false
 	}
 	a.Probe = &probeOrder{Apart: control.Apart, AtReturn: control.AtReturn}
-	shared := r.repeat(a, key)
-	return fresh, shared.key() == key && (fresh.Complete || fresh.key() != "" && fresh.fails[0].At > shared.fails[0].At)
+	shared := r.Repeat(a, key)
+	return fresh, shared.Key() == key && (fresh.Complete || fresh.Key() != "" && fresh.Fails[0].At > shared.Fails[0].At)
 }

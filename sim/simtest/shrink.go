@@ -17,38 +17,38 @@ import (
 
 // shrinking says how a reported attempt was shrunk.
 type shrinking struct {
-	runs int    // -1 if it was not shrunk
-	note string // why the search has ended early, as a line of the report
+	Runs int    // -1 if it was not shrunk
+	Note string // why the search has ended early, as a line of the report
 }
 
 // shrinkFirst shrinks the input of a failed run, if its failure is the first of the test that can be shrunk. It then also returns the
 // result of rerun for that input.
 func (x *executor) shrinkFirst(in *input, found *search.Outcome, rerun func(attempt) outcome) (*outcome, shrinking) {
-	if in.final || x.cfg.ShrinkRuns <= 0 || ranOf(found).endsTest() {
+	if in.final || x.Config.ShrinkRuns <= 0 || ranOf(found).EndsTest() {
 		return nil, shrinking{}
 	}
 	if x.shrunk || !x.repeats() {
-		return nil, shrinking{runs: -1}
+		return nil, shrinking{Runs: -1}
 	}
 	x.shrunk = true
-	small, again, how := x.shrink(found, rerun)
+	small, again, how := x.Shrink(found, rerun)
 	in.attempt = small
 	return again, how
 }
 
-// shrink looks for fewer and milder faults with which the run shows the same mistake. It changes the faults of the plan and those of
+// Shrink looks for fewer and milder faults with which the run shows the same mistake. It changes the faults of the plan and those of
 // the function; for Live also the order of goroutines and the sizes that the function chose. The result does not depend on the machine.
 // Its candidates take shortcuts, so rerun must confirm the last one. Its outcome is nil if the -timeout has come first.
-func (x *executor) shrink(found *search.Outcome, rerun func(attempt) outcome) (attempt, *outcome, shrinking) {
+func (x *executor) Shrink(found *search.Outcome, rerun func(attempt) outcome) (attempt, *outcome, shrinking) {
 	run := ranOf(found)
-	start := run.in.attempt
+	start := run.In.attempt
 	start.Hasty, start.Screened = run.WaitedInVain || run.CutShort > 0, x.showsScreened(&run.outcome)
 	for {
 		small, how := x.shrinkFrom(found, start)
-		if small.Hasty, small.Screened = false, false; how.runs < 0 {
+		if small.Hasty, small.Screened = false, false; how.Runs < 0 {
 			return small, nil, how
 		}
-		if again := rerun(small); again.key() == found.Key || !start.Hasty && !start.Screened {
+		if again := rerun(small); again.Key() == found.Key || !start.Hasty && !start.Screened {
 			return small, &again, how
 		}
 		start.Hasty, start.Screened = false, false // with those faults the record is only late, or a rule explains its fate
@@ -59,46 +59,46 @@ var unlimited = search.Cost{Runs: math.MaxInt, Virtual: math.MaxInt64}
 
 func (x *executor) shrinkFrom(found *search.Outcome, start attempt) (attempt, shrinking) {
 	run := ranOf(found)
-	s := &shrinker{r: x.runner, found: found, own: run.script.count, best: start, repeated: map[string][]string{}}
+	s := &shrinker{r: x.runner, found: found, own: run.Script.Count, best: start, repeated: map[string][]string{}}
 	if len(run.Words) > 0 { // rapid removes those with the draws that have chosen them
 		s.own = 0
 	}
 	var how shrinking
 	reduce := func(limit search.Cost, passes func()) {
 		from := s.best
-		x.search.Reduce(x.ctx, found, limit, func(k *search.Shrinker) {
+		x.Search.Reduce(x.Ctx, found, limit, func(k *search.Shrinker) {
 			s.Shrinker, s.best = k, from
 			passes()
-			left := len(s.best.plan.Faults) + len(s.best.round) + s.own - len(s.best.skip)
-			x.progress.tell(x.name, count(left, "fault")+" left after "+count(how.runs+k.Used.Runs, "run"))
+			left := len(s.best.Plan.Faults) + len(s.best.Round) + s.own - len(s.best.Skip)
+			x.progress.tell(x.Name, count(left, "fault")+" left after "+count(how.Runs+k.Used.Runs, "run"))
 		})
 	}
 	// Without some faults a record has the fewest copies at another time, so each candidate gets its own power failure.
-	aims := run.Durability.Lost && s.best.plan.Mode == plan.Lossless
-	s.best.aims = aims
-	reduce(search.Cost{Runs: x.cfg.ShrinkRuns, Virtual: x.cfg.ShrinkTime}, func() {
+	aims := run.Durability.Lost && s.best.Plan.Mode == plan.Lossless
+	s.best.Aims = aims
+	reduce(search.Cost{Runs: x.Config.ShrinkRuns, Virtual: x.Config.ShrinkTime}, func() {
 		s.passes(&run.outcome)
-		if how.note = s.limitNote(); x.cfg.minimizes {
+		if how.Note = s.limitNote(); x.Config.Minimizes {
 			s.Limit, s.Reached = unlimited, false
 			s.singles()
 			s.unroll()
 		}
 	})
-	how.runs = s.Used.Runs
+	how.Runs = s.Used.Runs
 	if aims && !s.Interrupted {
-		s.best = ranOf(x.Run(x.ctx, s.candidate(s.best))).in.attempt
-		if s.best.aims, s.Interrupted = false, x.ctx.Err() != nil; x.cfg.minimizes && !s.Interrupted {
+		s.best = ranOf(x.Run(x.Ctx, s.candidate(s.best))).In.attempt
+		if s.best.Aims, s.Interrupted = false, x.Ctx.Err() != nil; x.Config.Minimizes && !s.Interrupted {
 			reduce(unlimited, s.singles)
-			how.runs += s.Used.Runs
+			how.Runs += s.Used.Runs
 		}
 	}
 	small := s.best
-	if !x.cfg.realBrokers() && !s.Interrupted { // the runs of real brokers take too long for this
-		s.best.aims = aims
-		reduce(unlimited, func() { small.needs = s.needs() })
+	if !x.Config.RealBrokers() && !s.Interrupted { // the runs of real brokers take too long for this
+		s.best.Aims = aims
+		reduce(unlimited, func() { small.Needs = s.needs() })
 	}
 	if s.Interrupted {
-		return run.in.attempt, shrinking{-1, "note:   go test's -timeout interrupted shrinking\n"}
+		return run.In.attempt, shrinking{-1, "note:   go test's -timeout interrupted shrinking\n"}
 	}
 	return small, how
 }
@@ -107,7 +107,7 @@ func (x *executor) shrinkFrom(found *search.Outcome, start attempt) (attempt, sh
 func (s *shrinker) limitNote() string {
 	const reached = "note:   shrinking stopped at its limit of %v; fewer faults may fail, too\n"
 	switch {
-	case !s.Reached || s.r.cfg.minimizes:
+	case !s.Reached || s.r.Config.Minimizes:
 		return ""
 	case s.Used.Runs >= s.Limit.Runs:
 		return fmt.Sprintf(reached, count(s.Limit.Runs, "run")+" (Config.ShrinkRuns)")
@@ -127,14 +127,14 @@ type shrinker struct {
 }
 
 func (s *shrinker) passes(o *outcome) {
-	if s.r.cfg.live {
+	if s.r.Config.Live {
 		s.order()
 	}
 	s.situation()
-	if s.r.cfg.live {
+	if s.r.Config.Live {
 		s.few(o)
-		if len(s.best.plan.Faults) <= 1 {
-			s.smaller(o.script.sizes)
+		if len(s.best.Plan.Faults) <= 1 {
+			s.smaller(o.Script.Sizes)
 		}
 	} else {
 		s.oneSide(o)
@@ -143,14 +143,14 @@ func (s *shrinker) passes(o *outcome) {
 	s.fewer()
 	s.called()
 	s.milder()
-	if s.r.cfg.live {
-		s.smaller(o.script.sizes)
+	if s.r.Config.Live {
+		s.smaller(o.Script.Sizes)
 	}
 }
 
 // try reports whether an attempt shows the same mistake, and keeps it in this case.
 func (s *shrinker) try(a attempt) bool {
-	fails := !s.IsOver() && a.plan.Validate() == nil && s.Try(s.candidate(a))
+	fails := !s.IsOver() && a.Plan.Validate() == nil && s.Try(s.candidate(a))
 	if fails {
 		s.best = a
 		s.takeRound()
@@ -161,13 +161,13 @@ func (s *shrinker) try(a attempt) bool {
 // takeRound takes that of the best candidate, whose sudden kill was derived again.
 func (s *shrinker) takeRound() {
 	if s.Best != nil && len(s.Best.Schedule) > 0 {
-		s.best.round, s.best.Window = s.Best.Schedule[0], s.Best.Window
+		s.best.Round, s.best.Window = s.Best.Schedule[0], s.Best.Window
 	}
 }
 
 // candidate keeps the situation of the failure, because its name decides which other mistakes are accepted.
 func (s *shrinker) candidate(a attempt) search.Attempt {
-	c := input{attempt: a, want: s.found.Key}.planned()
+	c := input{attempt: a, want: s.found.Key}.Planned()
 	c.Situation = s.found.Situation
 	return c
 }
@@ -176,7 +176,7 @@ func (s *shrinker) candidate(a attempt) search.Attempt {
 // faults that haven't struck.
 func (s *shrinker) oneSide(o *outcome) {
 	if o.Machines == 0 {
-		s.best.plan, _ = splitFaults(s.best.plan)
+		s.best.Plan, _ = splitFaults(s.best.Plan)
 		return
 	}
 	all := s.choices(o)
@@ -200,46 +200,46 @@ func (s *shrinker) called() {
 	}
 	with := func(skip []int) attempt {
 		a := s.best
-		a.skip = skip
+		a.Skip = skip
 		return a
 	}
-	if len(s.best.skip) == s.own || s.try(with(all)) {
+	if len(s.best.Skip) == s.own || s.try(with(all)) {
 		return
 	}
 	for i := s.own; i > 0; i-- {
-		if !slices.Contains(s.best.skip, i) {
-			s.try(with(append(slices.Clone(s.best.skip), i)))
+		if !slices.Contains(s.best.Skip, i) {
+			s.try(with(append(slices.Clone(s.best.Skip), i)))
 		}
 	}
 }
 
 func (s *shrinker) tryFaults(list faults.Schedule) bool {
 	a := s.best
-	a.plan.Faults = slices.Clone(list)
+	a.Plan.Faults = slices.Clone(list)
 	return s.try(a)
 }
 
-func (s *shrinker) fewer() { faults.Fewer(s.best.plan.Faults, s.tryFaults) }
+func (s *shrinker) fewer() { faults.Fewer(s.best.Plan.Faults, s.tryFaults) }
 
 // milder takes only the steps that change what a report means: a milder action, a fault that outlasts no timeout, and round times.
 func (s *shrinker) milder() {
 	change := func(i int, f faults.Fault) bool {
-		return s.tryFaults(slices.Replace(slices.Clone(s.best.plan.Faults), i, i+1, f))
+		return s.tryFaults(slices.Replace(slices.Clone(s.best.Plan.Faults), i, i+1, f))
 	}
-	for i := range s.best.plan.Faults {
-		for f, ok := s.best.plan.Faults[i].MilderAction(); ok && change(i, f); {
+	for i := range s.best.Plan.Faults {
+		for f, ok := s.best.Plan.Faults[i].MilderAction(); ok && change(i, f); {
 			f, ok = f.MilderAction()
 		}
-		if f := s.best.plan.Faults[i]; f.For > clock.Second {
+		if f := s.best.Plan.Faults[i]; f.For > clock.Second {
 			f.For = clock.Second
 			change(i, f)
 		}
 	}
-	round := xslices.Map(s.best.plan.Faults, func(f faults.Fault) faults.Fault {
+	round := xslices.Map(s.best.Plan.Faults, func(f faults.Fault) faults.Fault {
 		f.At -= f.At % clock.Instant(clock.Second)
 		return f
 	})
-	if faults.Schedule(round).String() != s.best.plan.Faults.String() {
+	if faults.Schedule(round).String() != s.best.Plan.Faults.String() {
 		s.tryFaults(round)
 	}
 }
@@ -247,34 +247,34 @@ func (s *shrinker) milder() {
 // singles removes faults one at a time, until none can be removed.
 func (s *shrinker) singles() {
 	for removed := true; removed; {
-		before := len(s.best.plan.Faults) - len(s.best.skip)
-		for i := len(s.best.plan.Faults) - 1; i >= 0; i-- {
-			s.tryFaults(slices.Delete(slices.Clone(s.best.plan.Faults), i, i+1))
+		before := len(s.best.Plan.Faults) - len(s.best.Skip)
+		for i := len(s.best.Plan.Faults) - 1; i >= 0; i-- {
+			s.tryFaults(slices.Delete(slices.Clone(s.best.Plan.Faults), i, i+1))
 		}
 		s.called()
-		removed = len(s.best.plan.Faults)-len(s.best.skip) < before
+		removed = len(s.best.Plan.Faults)-len(s.best.Skip) < before
 	}
 }
 
 // order lets goroutines run first come, first served.
 func (s *shrinker) order() {
 	a := s.best
-	a.inOrder = true
+	a.InOrder = true
 	s.try(a)
 }
 
 // smaller reduces the numbers that the function chose.
 func (s *shrinker) smaller(sizes []size) {
 	for _, z := range sizes {
-		for _, n := range []int{1, z.n / 4, (z.n + 1) / 2, z.n * 3 / 4} {
-			if slices.ContainsFunc(s.best.sizes, func(x size) bool { return x.what == z.what && x.n <= n }) {
+		for _, n := range []int{1, z.N / 4, (z.N + 1) / 2, z.N * 3 / 4} {
+			if slices.ContainsFunc(s.best.Sizes, func(x size) bool { return x.What == z.What && x.N <= n }) {
 				break
 			}
-			if n < 1 || n >= z.n {
+			if n < 1 || n >= z.N {
 				continue
 			}
 			a := s.best
-			a.sizes = append(slices.DeleteFunc(slices.Clone(a.sizes), func(x size) bool { return x.what == z.what }), size{z.what, n})
+			a.Sizes = append(slices.DeleteFunc(slices.Clone(a.Sizes), func(x size) bool { return x.What == z.What }), size{What: z.What, N: n})
 			if s.try(a) {
 				break
 			}
@@ -284,24 +284,24 @@ func (s *shrinker) smaller(sizes []size) {
 
 // unroll replaces the repetition by the faults that it added, so that each can be removed on its own.
 func (s *shrinker) unroll() {
-	if !s.best.repeatsFaults || s.IsOver() {
+	if !s.best.RepeatsFaults || s.IsOver() {
 		return
 	}
 	a := s.best
-	a.plan, a.repeatsFaults = a.plan.Clone(), false
+	a.Plan, a.RepeatsFaults = a.Plan.Clone(), false
 	if s.try(a) {
 		return
 	}
-	key := s.best.shrunk() // the passes come here again for each later candidate
+	key := s.best.Shrunk() // the passes come here again for each later candidate
 	if _, isKnown := s.repeated[key]; !isKnown && !s.IsOver() {
-		s.repeated[key] = s.r.repeat(s.best, s.found.Key).script.repeated
+		s.repeated[key] = s.r.Repeat(s.best, s.found.Key).Script.Repeated
 	}
 	for _, line := range s.repeated[key] {
-		if err := a.applyPart(line); err != nil {
+		if err := a.ApplyPart(line); err != nil {
 			return
 		}
 	}
-	a.plan.Faults = a.plan.Faults.Sorted()
+	a.Plan.Faults = a.Plan.Faults.Sorted()
 	if s.try(a) {
 		s.fewer()
 		s.milder()
@@ -315,13 +315,13 @@ func (s *shrinker) needs() []string {
 	names := []string{}
 	fails := func(p plan.Plan, _ rounds.Differences) bool {
 		a := s.best
-		a.plan = p
+		a.Plan = p
 		return s.try(a)
 	}
-	for _, d := range s.r.cfg.differences(&s.best.plan).Needed(s.best.plan, fails) {
+	for _, d := range s.r.Config.Differences(&s.best.Plan).Needed(s.best.Plan, fails) {
 		a := s.best
-		a.plan = a.plan.Clone()
-		if d.Reset(&a.plan); s.allowsLoss(d) || s.decidesOnOtherSeeds(s.best, a) {
+		a.Plan = a.Plan.Clone()
+		if d.Reset(&a.Plan); s.allowsLoss(d) || s.decidesOnOtherSeeds(s.best, a) {
 			names = append(names, d.Name())
 		}
 	}
@@ -331,7 +331,7 @@ func (s *shrinker) needs() []string {
 // allowsLoss reports whether the brokers have lost records in a way that only this setting allows. Such losses rarely recur on other seeds.
 func (s *shrinker) allowsLoss(d rounds.Difference) bool {
 	o := ranOf(s.found)
-	return slices.ContainsFunc(o.Durability.Risks, func(r run.Risk) bool { return r.Setting == d.Key+"="+d.Value && run.Allows(r, &o.result) })
+	return slices.ContainsFunc(o.Durability.Risks, func(r run.Risk) bool { return r.Setting == d.Key+"="+d.Value && run.Allows(r, &o.Result) })
 }
 
 // decidesOnOtherSeeds reports whether most other seeds fail with a setting, and none fails without it. Any setting can change the
@@ -340,7 +340,7 @@ func (s *shrinker) decidesOnOtherSeeds(with, without attempt) bool {
 	const seeds = 5
 	failures := func(a attempt) (n int) {
 		for range seeds {
-			a.plan.Seed++
+			a.Plan.Seed++
 			fails := s.Try(s.candidate(a))
 			if fails {
 				n++

@@ -64,7 +64,7 @@ func (s *shrinker) aimed(all []choice) (out []choice) {
 	}
 	for i := range aims {
 		turn := 1 + i/len(aimedMoments)
-		at := clock.Instant(clock.Ms(int64(spread(turn) * float64(s.best.plan.For.Ms()))))
+		at := clock.Instant(clock.Ms(int64(spread(turn) * float64(s.best.Plan.For.Ms()))))
 		for _, action := range []faults.Action{faults.Kill, faults.Pause, faults.Stop} {
 			if f, happened := longest[action]; happened && len(out) < aims {
 				machine := faults.Target{Node: faults.Service, Of: strconv.Itoa(turn)}
@@ -88,13 +88,13 @@ func (s *shrinker) choices(o *outcome) (all []choice) {
 	rank := func(e promise.Fault) int {
 		what := e.Text
 		onService := strings.Contains(what, faults.Service+" ")
-		for _, z := range o.script.sizes {
-			name, ok := strings.CutPrefix(z.what, copiesKey+" ")
+		for _, z := range o.Script.Sizes {
+			name, ok := strings.CutPrefix(z.What, copiesKey+" ")
 			onService = onService || ok && strings.Contains(what, name+"-")
 		}
 		down := catalog.Of(e.Action()).Target == catalog.Process
 		switch {
-		case slices.ContainsFunc(o.script.suspects, func(f promise.Fault) bool { return f.Text == what }):
+		case slices.ContainsFunc(o.Script.Suspects, func(f promise.Fault) bool { return f.Text == what }):
 			return 0
 		case onService && down:
 			return 1
@@ -103,15 +103,15 @@ func (s *shrinker) choices(o *outcome) (all []choice) {
 		}
 		return 3
 	}
-	for _, f := range s.best.plan.Faults {
+	for _, f := range s.best.Plan.Faults {
 		missed := f
 		missed.Request.Missed = true
 		texts := []string{f.String(), missed.String()}
-		if i := slices.IndexFunc(o.script.story, func(e promise.Fault) bool { return e.Own == 0 && slices.Contains(texts, e.Text) }); i >= 0 {
-			all = append(all, choice{fault: f, rank: rank(o.script.story[i])})
+		if i := slices.IndexFunc(o.Script.Story, func(e promise.Fault) bool { return e.Own == 0 && slices.Contains(texts, e.Text) }); i >= 0 {
+			all = append(all, choice{fault: f, rank: rank(o.Script.Story[i])})
 		}
 	}
-	for _, e := range o.script.story {
+	for _, e := range o.Script.Story {
 		if e.Own > 0 && s.own > 0 {
 			all = append(all, choice{own: e.Own, rank: rank(e)})
 		}
@@ -123,25 +123,25 @@ func (s *shrinker) choices(o *outcome) (all []choice) {
 // only returns the attempt with only these faults.
 func (s *shrinker) only(keep ...choice) attempt {
 	a := s.best
-	a.plan = s.best.plan.Clone()
-	a.plan.Faults, a.skip = nil, nil
+	a.Plan = s.best.Plan.Clone()
+	a.Plan.Faults, a.Skip = nil, nil
 	for i := range s.own {
 		if !slices.ContainsFunc(keep, func(c choice) bool { return c.own == i+1 }) {
-			a.skip = append(a.skip, i+1)
+			a.Skip = append(a.Skip, i+1)
 		}
 	}
 	for _, c := range keep {
 		if c.own == 0 {
-			a.plan.Faults = append(a.plan.Faults, c.fault)
+			a.Plan.Faults = append(a.Plan.Faults, c.fault)
 		}
 	}
-	a.plan.Faults = a.plan.Faults.Sorted()
+	a.Plan.Faults = a.Plan.Faults.Sorted()
 	return a
 }
 
 // situation removes and simplifies the faults of a situation.
 func (s *shrinker) situation() {
-	if len(s.best.round) > 0 {
+	if len(s.best.Round) > 0 {
 		s.Rounds(s.candidate(s.best))
 		s.takeRound()
 	}

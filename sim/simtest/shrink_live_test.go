@@ -10,7 +10,7 @@ import (
 
 // The faults that the failure names come first, then kills at moments of clients, then faults of services.
 func TestLikelyFaultsAreTriedFirst(t *testing.T) {
-	p, err := config{Topics: []topicConfig{{Name: "orders"}}}.withDefaults(false).plan(1)
+	p, err := config{Topics: []topicConfig{{Name: "orders"}}}.WithDefaults(false).PlanOf(1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -19,11 +19,11 @@ func TestLikelyFaultsAreTriedFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := &outcome{}
-	o.script.suspects.Add(p.Faults[3].At, 0, p.Faults[3].String(), nil)
+	o.Script.Suspects.Add(p.Faults[3].At, 0, p.Faults[3].String(), nil)
 	for _, f := range p.Faults {
-		o.script.story.Add(f.At, 0, f.String(), nil)
+		o.Script.Story.Add(f.At, 0, f.String(), nil)
 	}
-	s := &shrinker{best: attempt{plan: p}}
+	s := &shrinker{best: attempt{Plan: p}}
 	var got []string
 	for _, c := range s.choices(o) {
 		got = append(got, c.fault.String())
@@ -42,12 +42,12 @@ func TestLikelyFaultsAreTriedFirst(t *testing.T) {
 
 func TestReducedSizesAreReported(t *testing.T) {
 	o := &outcome{}
-	o.script.sizes = []size{{"replicas payments", 3}, {"count 1", 400}, {"count 2", 5}}
+	o.Script.Sizes = []size{{What: "replicas payments", N: 3}, {What: "count 1", N: 400}, {What: "count 2", N: 5}}
 	want := "shrunk: the replay uses 1 instance of payments instead of 3, Count(400) = 50\n"
-	if got := o.reduced([]size{{"count 1", 50}, {"replicas payments", 1}}); got != want {
+	if got := o.Reduced([]size{{What: "count 1", N: 50}, {What: "replicas payments", N: 1}}); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if got := o.reduced(nil); got != "" {
+	if got := o.Reduced(nil); got != "" {
 		t.Errorf("got %q", got)
 	}
 }

@@ -11,29 +11,29 @@ import (
 	"trial/sim/internal/gotest"
 )
 
-// shrunk returns the value of SIM_SHRUNK for an attempt: its choices and its faults as in a plan file, separated by semicolons.
-func (a attempt) shrunk() string {
-	return cmp.Or(strings.Join(append(a.choices(), xslices.Map(a.plan.Faults, service.WithTime)...), "; "), service.Calm)
+// Shrunk returns the value of SIM_SHRUNK for an attempt: its choices and its faults as in a plan file, separated by semicolons.
+func (a attempt) Shrunk() string {
+	return cmp.Or(strings.Join(append(a.choices(), xslices.Map(a.Plan.Faults, service.WithTime)...), "; "), service.Calm)
 }
 
-// applyShrunk changes the attempt of a seed as a value of SIM_SHRUNK says.
-func (a *attempt) applyShrunk(text string) error {
-	a.plan.Faults, a.repeatsFaults = nil, false
+// ApplyShrunk changes the attempt of a seed as a value of SIM_SHRUNK says.
+func (a *attempt) ApplyShrunk(text string) error {
+	a.Plan.Faults, a.RepeatsFaults = nil, false
 	for part := range strings.SplitSeq(text, ";") {
-		if err := a.applyPart(strings.TrimSpace(part)); err != nil {
+		if err := a.ApplyPart(strings.TrimSpace(part)); err != nil {
 			return fmt.Errorf("%s: %q: %w", gotest.EnvShrunk, strings.TrimSpace(part), err)
 		}
 	}
-	if a.quickRestarts {
-		a.plan.ImplyQuickRestart()
+	if a.QuickRestarts {
+		a.Plan.ImplyQuickRestart()
 	}
-	if err := validate(&a.plan); err != nil {
+	if err := validate(&a.Plan); err != nil {
 		return fmt.Errorf("%s: %w", gotest.EnvShrunk, err)
 	}
 	return nil
 }
 
-func (a *attempt) applyPart(part string) error {
+func (a *attempt) ApplyPart(part string) error {
 	words := strings.Fields(part)
 	if len(words) == 0 || part == service.Calm {
 		return nil
@@ -42,6 +42,6 @@ func (a *attempt) applyPart(part string) error {
 		return err
 	}
 	f, err := faults.ParseFault(part)
-	a.plan.Faults = append(a.plan.Faults, f)
+	a.Plan.Faults = append(a.Plan.Faults, f)
 	return err
 }

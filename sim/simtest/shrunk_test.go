@@ -8,27 +8,27 @@ import (
 )
 
 func TestTheReplayLineHasTheShrunkAttempt(t *testing.T) {
-	p, err := Config{Topics: orders, Faults: Unbounded}.ofLive().plan(5)
+	p, err := Config{Topics: orders, Faults: Unbounded}.ofLive().PlanOf(5)
 	must(t, err)
 	milder := p.Faults[9]
 	milder.At++
 	for _, a := range []attempt{
 		{},
-		{skip: []int{1, 3}, sizes: []size{{"count 2", 10}, {"replicas payments", 1}}, inOrder: true, needs: []string{"a.b", "orders:c"}},
+		{Skip: []int{1, 3}, Sizes: []size{{What: "count 2", N: 10}, {What: "replicas payments", N: 1}}, InOrder: true, Needs: []string{"a.b", "orders:c"}},
 	} {
 		for _, kept := range []int{0, 2, 9} {
-			a.plan = p.Clone()
-			a.plan.Faults = slices.Concat(p.Faults[:kept], p.Faults[9:10], p.Faults[len(p.Faults)-kept/2:])
-			a.plan.Faults[kept] = milder
-			text, b := a.shrunk(), attempt{plan: p}
-			must(t, b.applyShrunk(text))
-			if b.text("") != a.text("") || !slices.Equal(b.needs, a.needs) {
-				t.Errorf("%q gives\n%s\ninstead of\n%s", text, b.text(""), a.text(""))
+			a.Plan = p.Clone()
+			a.Plan.Faults = slices.Concat(p.Faults[:kept], p.Faults[9:10], p.Faults[len(p.Faults)-kept/2:])
+			a.Plan.Faults[kept] = milder
+			text, b := a.Shrunk(), attempt{Plan: p}
+			must(t, b.ApplyShrunk(text))
+			if b.Text("") != a.Text("") || !slices.Equal(b.Needs, a.Needs) {
+				t.Errorf("%q gives\n%s\ninstead of\n%s", text, b.Text(""), a.Text(""))
 			}
 		}
 	}
 	for _, wrong := range []string{"keep 2-4", "1s explode n1", "replicas 1", "1s kill n9 for 1s"} {
-		if b := (attempt{plan: p}); b.applyShrunk(wrong) == nil {
+		if b := (attempt{Plan: p}); b.ApplyShrunk(wrong) == nil {
 			t.Errorf("%q is accepted", wrong)
 		}
 	}
@@ -38,22 +38,22 @@ func TestShrinkingSaysThatItHasReachedALimit(t *testing.T) {
 	for want, cfg := range map[string]Config{"2 runs (Config.ShrinkRuns)": {ShrinkRuns: 2}, "1s of virtual time (Config.ShrinkTime)": {ShrinkTime: time.Second}, "": {}} {
 		cfg.Topics = orders
 		r, a, o := try(t, cfg, needsBoth)
-		if _, how := shrinkRun(t, r, a, o); !strings.Contains(how.note, want) || (how.note == "") != (want == "") {
+		if _, how := shrinkRun(t, r, a, o); !strings.Contains(how.Note, want) || (how.Note == "") != (want == "") {
 			t.Errorf("%+v, want %q", how, want)
 		}
 	}
 }
 
 func shrinkRun(t *testing.T, r *runner, a attempt, o outcome) (attempt, shrinking) {
-	x, in := r.newExecutor(t), input{attempt: a}
-	small, _, how := x.shrink(x.judged(in.planned(), &ran{in: in, outcome: o}), x.repeatWhole)
+	x, in := r.NewExecutor(t), input{attempt: a}
+	small, _, how := x.Shrink(x.Judged(in.Planned(), &ran{In: in, outcome: o}), x.RepeatWhole)
 	return small, how
 }
 
 func TestAReplayHasThePace(t *testing.T) {
 	var a attempt
-	err := a.applyPart(attempt{pace: 2 * time.Minute}.shrunk())
-	if err != nil || a.pace != 2*time.Minute || a.applyPart("pace -1s") == nil {
-		t.Errorf("%v, %v", a.pace, err)
+	err := a.ApplyPart(attempt{Pace: 2 * time.Minute}.Shrunk())
+	if err != nil || a.Pace != 2*time.Minute || a.ApplyPart("pace -1s") == nil {
+		t.Errorf("%v, %v", a.Pace, err)
 	}
 }

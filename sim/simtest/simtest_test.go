@@ -72,19 +72,19 @@ func TestAUsersTest(t *testing.T) {
 
 func newRunner(name string, cfg Config, fn any) *runner { return runnerOf(newTest(name, cfg, fn)) }
 
-func (c Config) ofRun() config  { return c.internal().withDefaults(false) }
-func (c Config) ofLive() config { return c.internal().withDefaults(true) }
+func (c Config) ofRun() config  { return c.internal().WithDefaults(false) }
+func (c Config) ofLive() config { return c.internal().WithDefaults(true) }
 
 // try runs a function once, with the first seed of the test.
 func try(t *testing.T, cfg Config, fn func(*Cluster) error) (*runner, attempt, outcome) {
 	t.Helper()
 	r := newRunner(t.Name(), cfg, fn)
-	p, err := r.cfg.plan(Seeds(t, 1)[0])
+	p, err := r.Config.PlanOf(Seeds(t, 1)[0])
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := attempt{plan: p}
-	return r, a, r.repeat(a, "")
+	a := attempt{Plan: p}
+	return r, a, r.Repeat(a, "")
 }
 
 // shortfalls returns why parts of a run have checked nothing.
@@ -141,8 +141,8 @@ func TestWhatCountsAsAFailure(t *testing.T) {
 		t.Run(x.name, func(t *testing.T) {
 			_, _, o := try(t, x.cfg, x.fn)
 			got := shortfalls(o)
-			if len(o.fails) > 0 {
-				got = o.fails[0].String()
+			if len(o.Fails) > 0 {
+				got = o.Fails[0].String()
 			}
 			if (x.want == "") != (got == "") || !regexp.MustCompile(x.want).MatchString(got) {
 				t.Errorf("the failure is %q, want %q", got, x.want)
@@ -164,17 +164,17 @@ func TestPermittedLossesFailLosslessTests(t *testing.T) {
 		c.Await(LeaderIsNot(old, "orders", 0))
 		return nil
 	}
-	if _, _, o := try(t, Config{Topics: orders}, lose); o.key() != "" || o.result.Lost != 1 {
-		t.Errorf("without Lossless: %v, %d lost", o.fails, o.result.Lost)
+	if _, _, o := try(t, Config{Topics: orders}, lose); o.Key() != "" || o.Result.Lost != 1 {
+		t.Errorf("without Lossless: %v, %d lost", o.Fails, o.Result.Lost)
 	}
 	r, a, o := try(t, Config{Topics: orders, Lossless: true}, lose)
-	if o.key() != "lossless" || o.result.Lost != 1 || !o.isWanted(Config{WantFailure: "1 acknowledged record is lost"}.internal()) {
-		t.Errorf("with Lossless: %v", o.fails)
+	if o.Key() != "lossless" || o.Result.Lost != 1 || !o.IsWanted(Config{WantFailure: "1 acknowledged record is lost"}.internal()) {
+		t.Errorf("with Lossless: %v", o.Fails)
 	}
-	o = r.traced(t, a, artifacts{Story: true})
+	o = r.Traced(t, a, artifacts{Story: true})
 	for _, want := range []string{"p sent orders-0@0 ", "(acks=1)", "FAULT: the network drops all packets", " became the leader of orders-0. Its log ended at offset 0, so it did not have the record"} {
-		if !strings.Contains(o.story, want) || strings.Count(o.story, "\n") > mostLossLines {
-			t.Errorf("the report does not say %q, or is too long:\n%s", want, o.story)
+		if !strings.Contains(o.Story, want) || strings.Count(o.Story, "\n") > mostLossLines {
+			t.Errorf("the report does not say %q, or is too long:\n%s", want, o.Story)
 		}
 	}
 }
@@ -189,12 +189,12 @@ func TestNondeterminismIsSaidWithTheFirstCallThatDiffers(t *testing.T) {
 		c.Await(p.Acked(1))
 		return nil
 	})
-	second := r.repeat(a, "")
+	second := r.Repeat(a, "")
 	why := differ(&first, &second)
 	if !strings.Contains(why, "Call 3 of the function") || !strings.Contains(why, "sends to orders") || !strings.Contains(why, "no map iteration order") {
 		t.Errorf("it says: %s", why)
 	}
-	if second.script.calls = first.script.calls; !strings.Contains(differ(&first, &second), "trace hashes") {
+	if second.Script.Calls = first.Script.Calls; !strings.Contains(differ(&first, &second), "trace hashes") {
 		t.Errorf("equal calls, different hashes: %s", differ(&first, &second))
 	}
 	if why := differ(&first, &first); why != "" {
@@ -218,29 +218,29 @@ func needsBoth(c *Cluster) error {
 
 func TestShrinkingLeavesOutTheFunctionsFaultsAndThePlans(t *testing.T) {
 	r, a, o := try(t, Config{Topics: orders, Faults: Budget, ShrinkRuns: 40}, needsBoth)
-	if o.key() == "" || len(a.plan.Faults) == 0 {
-		t.Fatalf("failures %v, %d faults in the plan", o.fails, len(a.plan.Faults))
+	if o.Key() == "" || len(a.Plan.Faults) == 0 {
+		t.Fatalf("failures %v, %d faults in the plan", o.Fails, len(a.Plan.Faults))
 	}
 	small, how := shrinkRun(t, r, a, o)
-	used := how.runs
-	if used == 0 || used > 40 || len(small.plan.Faults) != 0 || !slices.Equal(slices.Sorted(slices.Values(small.skip)), []int{1, 3}) {
-		t.Errorf("%d runs, faults left in the plan:\n%sleft out of the function: %v", used, small.plan.Faults, small.skip)
+	used := how.Runs
+	if used == 0 || used > 40 || len(small.Plan.Faults) != 0 || !slices.Equal(slices.Sorted(slices.Values(small.Skip)), []int{1, 3}) {
+		t.Errorf("%d runs, faults left in the plan:\n%sleft out of the function: %v", used, small.Plan.Faults, small.Skip)
 	}
-	again := r.repeat(small, "")
-	told := again.faults(9, used)
-	if len(again.struck()) != 2 || !strings.Contains(told, "the leader of orders-0 (n") || !strings.Contains(told, "2 faults injected (shrunk from 9 in") {
+	again := r.Repeat(small, "")
+	told := again.Faults(9, used)
+	if len(again.Struck()) != 2 || !strings.Contains(told, "the leader of orders-0 (n") || !strings.Contains(told, "2 faults injected (shrunk from 9 in") {
 		t.Errorf("it tells:\n%s", told)
 	}
 }
 
 func TestPlanFilesReadBack(t *testing.T) {
-	p, err := Config{Topics: orders, Faults: Unbounded}.ofRun().plan(5)
+	p, err := Config{Topics: orders, Faults: Unbounded}.ofRun().PlanOf(5)
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := attempt{plan: p, skip: []int{1, 3}, sizes: []size{{"count 2", 10}, {"replicas payments", 1}}, inOrder: true}
+	a := attempt{Plan: p, Skip: []int{1, 3}, Sizes: []size{{What: "count 2", N: 10}, {What: "replicas payments", N: 1}}, InOrder: true}
 	file := filepath.Join(t.TempDir(), "a.plan")
-	if err := os.WriteFile(file, []byte(a.text("a story\nof two lines")), 0o666); err != nil {
+	if err := os.WriteFile(file, []byte(a.Text("a story\nof two lines")), 0o666); err != nil {
 		t.Fatal(err)
 	}
 	b, err := readPlan(file)
@@ -299,7 +299,7 @@ func TestConfigsThatCannotBe(t *testing.T) {
 			p.Faults = faults.Schedule{{Action: faults.Kill, Left: []faults.Target{{Node: "n7"}}, For: 1}}
 		}}, "n7"},
 	} {
-		if _, err := x.cfg.ofRun().plan(1); err == nil || !strings.Contains(err.Error(), x.want) {
+		if _, err := x.cfg.ofRun().PlanOf(1); err == nil || !strings.Contains(err.Error(), x.want) {
 			t.Errorf("error %v, want %q", err, x.want)
 		}
 	}
@@ -312,7 +312,7 @@ func TestWhatIsDrawnAndWhatIsNot(t *testing.T) {
 	cfg := Config{Topics: orders, Faults: Unbounded, Set: map[string]string{"replica.lag.time.max.ms": "4000", "min.insync.replicas": "1"}}.ofRun()
 	lags := map[string]bool{}
 	for seed := range uint64(20) {
-		p, err := cfg.plan(seed)
+		p, err := cfg.PlanOf(seed)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -343,12 +343,14 @@ func TestChangesOfAProducersConfig(t *testing.T) {
 		c.Await(That("the small one", send2.Acked))
 		return nil
 	})
-	if o.key() != "" {
-		t.Error(o.fails)
+	if o.Key() != "" {
+		t.Error(o.Fails)
 	}
 }
 
-func withError(fn any) func(*Cluster) error { return newTest("", Config{}, fn).fn.(steppedFunction) }
+func withError(fn any) func(*Cluster) error {
+	return newTest("", Config{}, fn).Function.(steppedFunction)
+}
 
 func must(t *testing.T, err error) {
 	t.Helper()

@@ -92,7 +92,9 @@ func (c *Cluster) hosted() []hosted {
 
 func (s *situation) At(at time.Duration, f func()) { s.Stage.At(clock.Instant(at), f) }
 
-func (s *situation) Invalid(err error) { s.c.failed(failure{situationKey, s.Stage.Now(), err.Error()}) }
+func (s *situation) Invalid(err error) {
+	s.c.failed(failure{Key: situationKey, At: s.Stage.Now(), Text: err.Error()})
+}
 
 func (s *situation) Requests(class string) (n int) {
 	for _, v := range s.c.hosted() {

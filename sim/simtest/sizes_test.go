@@ -76,7 +76,7 @@ func TestAnOutcomeDoesNotKeepItsRunInMemory(t *testing.T) {
 
 func TestSizesThatCannotFinishAreRefused(t *testing.T) {
 	for _, partitions := range []int{1_000_000, math.MaxInt} {
-		_, err := Config{Topics: []Topic{{Name: "orders", Partitions: partitions}}, Faults: Everywhere}.ofRun().plan(1)
+		_, err := Config{Topics: []Topic{{Name: "orders", Partitions: partitions}}, Faults: Everywhere}.ofRun().PlanOf(1)
 		if err == nil || !strings.Contains(err.Error(), "1 to 10000 are possible") {
 			t.Errorf("%d partitions: %v", partitions, err)
 		}

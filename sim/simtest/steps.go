@@ -9,21 +9,21 @@ func (c *Cluster) watchSteps(a attempt) {
 	if !a.RecordsSteps {
 		return
 	}
-	c.steps = newStepLog(len(a.plan.Faults) == 0, len(a.plan.Faults) > fewFaults)
+	c.steps = newStepLog(len(a.Plan.Faults) == 0, len(a.Plan.Faults) > fewFaults)
 	run.WatchMoments(c.stage, func(machine string, moment faults.RequestFault) { c.noteMoment(c.replicas[machine], moment) })
 }
 
 // noteStep records that a service is about to take a step.
 func (c *Cluster) noteStep() {
 	if c.thread != nil && c.steps != nil {
-		c.thread.replica.trail.step()
+		c.thread.replica.trail.Step()
 	}
 }
 
 // noteMoment records that an instance is at an injection point.
 func (c *Cluster) noteMoment(r *replica, moment faults.RequestFault) {
 	if c.steps != nil && !c.stoppedFaults {
-		c.steps.reach(&r.trail, r.name, moment, c.clientFaults.origin, c.now())
+		c.steps.Reach(&r.trail, r.name, moment, c.clientFaults.origin, c.now())
 	}
 }
 
@@ -38,5 +38,5 @@ func (c *Cluster) noteStrike(f run.Struck) {
 			hit = append(hit, &r.trail)
 		}
 	}
-	c.steps.strike(f, hit)
+	c.steps.Strike(f, hit)
 }

@@ -17,46 +17,46 @@ import (
 
 // gap is an injection point of a service, whenever and in whichever instance it is reached.
 type gap struct {
-	moment            faults.RequestFault
-	from, to          uint64 // the latest step and, at a call, the one before it
+	Moment            faults.RequestFault
+	From, To          uint64 // the latest step and, at a call, the one before it
 	inPoll, afterPoll bool   // whether each of these is a poll
-	after             aftermath
+	After             aftermath
 }
 
 // aftermath is the latest fault before a gap. The code that starts a service also recovers it, but then finds other state.
 type aftermath struct {
 	action faults.Action
-	isOwn  bool // it hit this instance
+	IsOwn  bool // it hit this instance
 }
 
 // visit is one occurrence of a gap, in the terms of a fault that waits for it.
 type visit struct {
-	machine string
-	at      clock.Instant // of the plan
+	Machine string
+	At      clock.Instant // of the plan
 	skip    int           // the same moment came so often since then
 }
 
 type visited struct {
 	gap
 	count  int
-	sample []visit
+	Sample []visit
 }
 
 // stepLog has the gaps of a run, in the order of their first visits.
 type stepLog struct {
-	gaps  []*visited
+	Gaps  []*visited
 	index map[gap]*visited
 	// latest is the latest fault, unless the run has so many that none explains what follows.
 	latest    run.Struck
 	isCrowded bool
-	isCalm    bool     // the plan has no faults, but Calm waits as it would for an aimed one
-	pairs     []uint64 // hashes of each fault's action with the step at which it hit an instance
+	IsCalm    bool     // the plan has no faults, but Calm waits as it would for an aimed one
+	Pairs     []uint64 // hashes of each fault's action with the step at which it hit an instance
 }
 
 // trail is the part of a stepLog for one instance.
 type trail struct {
 	from, to          uint64
-	inPoll, afterPoll bool
+	InPoll, afterPoll bool
 	recent            []reached // within the latest millisecond of the plan
 	// left is a gap after a step. If the next step follows at once, the gap before that one is the same.
 	left *reached
@@ -75,43 +75,43 @@ func (log *stepLog) add(x reached) {
 	g := log.index[x.gap]
 	if g == nil {
 		g = &visited{gap: x.gap}
-		log.index[x.gap], log.gaps = g, append(log.gaps, g)
+		log.index[x.gap], log.Gaps = g, append(log.Gaps, g)
 	}
 	if g.count++; g.count%(1<<max(bits.Len(uint(g.count))-4, 0)) == 0 {
-		g.sample = append(g.sample, x.visit)
+		g.Sample = append(g.Sample, x.visit)
 	}
 }
 
 // newStepLog returns the log for a plan without faults, or with so many that none explains what follows, or else with a few.
 func newStepLog(isCalm, isCrowded bool) *stepLog {
-	return &stepLog{index: map[gap]*visited{}, isCrowded: isCrowded, isCalm: isCalm}
+	return &stepLog{index: map[gap]*visited{}, isCrowded: isCrowded, IsCalm: isCalm}
 }
 
-// step records the step that the caller's caller is about to take.
-func (t *trail) step() {
+// Step records the step that the caller's caller is about to take.
+func (t *trail) Step() {
 	var stack [12]uintptr // enough to tell steps apart that go through the same helper function
 	runtime.Callers(3, stack[:])
-	t.from, t.afterPoll, t.to, t.inPoll = t.to, t.inPoll, maphash.Comparable(stepSeed, stack), false
+	t.from, t.afterPoll, t.to, t.InPoll = t.to, t.InPoll, maphash.Comparable(stepSeed, stack), false
 }
 
-// restart forgets the steps of the previous process.
-func (t *trail) restart() { t.from, t.to = 0, 0 }
+// Restart forgets the steps of the previous process.
+func (t *trail) Restart() { t.from, t.to = 0, 0 }
 
-// reach records that an instance is at an injection point. The times of the plan count from origin.
-func (log *stepLog) reach(t *trail, machine string, moment faults.RequestFault, origin, now clock.Instant) {
-	x := reached{gap{moment: moment, to: t.to, inPoll: t.inPoll}, visit{machine: machine, at: clock.Instant(clock.Ms(max(now.Sub(origin)-1, 0).Ms()))}, now}
+// Reach records that an instance is at an injection point. The times of the plan count from origin.
+func (log *stepLog) Reach(t *trail, machine string, moment faults.RequestFault, origin, now clock.Instant) {
+	x := reached{gap{Moment: moment, To: t.to, inPoll: t.InPoll}, visit{Machine: machine, At: clock.Instant(clock.Ms(max(now.Sub(origin)-1, 0).Ms()))}, now}
 	if moment.Kind == faults.CallRequest { // a client sends its requests in the background, whatever its service did earlier
-		x.from, x.afterPoll = t.from, t.afterPoll
+		x.From, x.afterPoll = t.from, t.afterPoll
 	}
-	x.after = aftermath{log.latest.Fault.Action, slices.Contains(log.latest.Nodes, machine)}
-	for len(t.recent) > 0 && t.recent[0].now < origin.Add(clock.Duration(x.at)) {
+	x.After = aftermath{log.latest.Fault.Action, slices.Contains(log.latest.Nodes, machine)}
+	for len(t.recent) > 0 && t.recent[0].now < origin.Add(clock.Duration(x.At)) {
 		t.recent = t.recent[1:]
 	}
 	for _, earlier := range slices.Backward(t.recent) {
-		if earlier.moment == moment && earlier.at == x.at {
+		if earlier.Moment == moment && earlier.At == x.At {
 			x.skip += earlier.skip + 1
 			break
-		} else if earlier.moment == moment {
+		} else if earlier.Moment == moment {
 			x.skip++
 		}
 	}
@@ -126,12 +126,12 @@ func (log *stepLog) reach(t *trail, machine string, moment faults.RequestFault, 
 	}
 }
 
-// strike records a fault that has begun, and the instances that it has hit.
-func (log *stepLog) strike(f run.Struck, hit []*trail) {
+// Strike records a fault that has begun, and the instances that it has hit.
+func (log *stepLog) Strike(f run.Struck, hit []*trail) {
 	if !log.isCrowded {
 		log.latest = f
 	}
 	for _, t := range hit {
-		log.pairs = xslices.AppendNew(log.pairs, maphash.Comparable(stepSeed, gap{to: t.to, after: aftermath{action: f.Fault.Action}}))
+		log.Pairs = xslices.AppendNew(log.Pairs, maphash.Comparable(stepSeed, gap{To: t.to, After: aftermath{action: f.Fault.Action}}))
 	}
 }

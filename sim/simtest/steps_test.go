@@ -64,14 +64,14 @@ var ledgerConfig = Config{Topics: []Topic{{Name: "orders", Partitions: 3}}, Faul
 
 // aimedRun runs the first seed without its random faults, so that only an aimed fault can fail it.
 func aimedRun(t *testing.T, cfg Config, fn func(*Cluster)) *ran {
-	x := newRunner(t.Name(), cfg, fn).newExecutor(t)
-	x.seeds.Count = 1
-	x.planRuns()
-	first := x.search.Seeds.Draw(0).Own.(input)
-	first.plan.Faults = nil
-	o := x.Run(x.ctx, first.planned())
-	if a, found := x.aimAfter(o); found {
-		o = x.Run(x.ctx, a)
+	x := newRunner(t.Name(), cfg, fn).NewExecutor(t)
+	x.Seeds.Count = 1
+	x.PlanRuns()
+	first := x.Search.Seeds.Draw(0).Own.(input)
+	first.Plan.Faults = nil
+	o := x.Run(x.Ctx, first.Planned())
+	if a, found := x.AimAfter(o); found {
+		o = x.Run(x.Ctx, a)
 	}
 	return ranOf(o)
 }
@@ -88,7 +88,7 @@ func TestOneSeedAimsBetweenTheStepsOfAService(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			got := aimedRun(t, ledgerConfig, twoLedgers(row.handle))
 			says(t, got.outcome, row.want)
-			if list := got.in.plan.Faults; row.fault != "" && (len(list) != 1 || !strings.Contains(list[0].String(), row.fault)) {
+			if list := got.In.Plan.Faults; row.fault != "" && (len(list) != 1 || !strings.Contains(list[0].String(), row.fault)) {
 				t.Errorf("faults:\n%v", list)
 			}
 		})
@@ -97,16 +97,16 @@ func TestOneSeedAimsBetweenTheStepsOfAService(t *testing.T) {
 
 // firstAimedFailure runs the default seeds without their random faults. Those make a seed cost twice as much, which pays for repeats.
 func firstAimedFailure(t *testing.T, cfg Config, fn func(*Cluster)) *ran {
-	x := newRunner(t.Name(), cfg, fn).newExecutor(t)
-	x.seeds.Count = x.cfg.Seeds
-	x.planRuns()
-	for i := range x.seeds.Count {
-		in := x.search.Seeds.Draw(i).Own.(input)
-		in.plan.Faults = nil
-		passed := x.Run(x.ctx, in.planned())
-		ranOf(passed).result.Events *= 2
-		if a, found := x.aimAfter(passed); found {
-			return ranOf(x.Run(x.ctx, a))
+	x := newRunner(t.Name(), cfg, fn).NewExecutor(t)
+	x.Seeds.Count = x.Config.Seeds
+	x.PlanRuns()
+	for i := range x.Seeds.Count {
+		in := x.Search.Seeds.Draw(i).Own.(input)
+		in.Plan.Faults = nil
+		passed := x.Run(x.Ctx, in.Planned())
+		ranOf(passed).Result.Events *= 2
+		if a, found := x.AimAfter(passed); found {
+			return ranOf(x.Run(x.Ctx, a))
 		}
 	}
 	t.Fatal("no repeat failed")
@@ -142,8 +142,8 @@ func TestASecondFaultIsAimedAtRecoveryCode(t *testing.T) {
 		})
 		paid.AtLeastOnce(sendSlowly(c, c.Producer("shop"), 20))
 	})
-	if list := got.in.plan.Faults; got.Broken == "" || len(list) != 2 {
-		t.Errorf("%v with\n%v", got.fails, list)
+	if list := got.In.Plan.Faults; got.Broken == "" || len(list) != 2 {
+		t.Errorf("%v with\n%v", got.Fails, list)
 	}
 }
 
@@ -199,7 +199,7 @@ func TestCalmEndsAlthoughAServiceKeepsSending(t *testing.T) {
 		c.Calm()
 		c.Check(c.Now() < 20*time.Minute, "the faults went on")
 	})
-	in := r.inputOf(1)
-	must(t, in.applyShrunk(repeatLine+"; 20s kill service 1 for 20s"))
-	says(t, r.repeat(in.attempt, ""), "")
+	in := r.InputOf(1)
+	must(t, in.ApplyShrunk(repeatLine+"; 20s kill service 1 for 20s"))
+	says(t, r.Repeat(in.attempt, ""), "")
 }

@@ -35,7 +35,7 @@ func TestALosslessFailureNamesOneRecordByItsPlace(t *testing.T) {
 	cfg := storyConfig(NoFaults, "2")
 	cfg.Lossless = true
 	o, _ := runTold(t, cfg, 1, crashAtFirstAck(effectWorker("1", false)))
-	text := o.fails[0].Text + "\n" + o.story
+	text := o.Fails[0].Text + "\n" + o.Story
 	hasInOrder(t, text, `The first is orders-\d@0 \(value "order \d"\), sent by shop`, "cause: the brokers", `n\d lost power`, `Only n\d had written`, "did not have the record")
 	if names := slices.Compact(firstRecord.FindAllString(text, -1)); len(names) != 1 || regexp.MustCompile(`record \d+/\d+`).MatchString(text) {
 		t.Errorf("the report names %q, or an internal id:\n%s", names, text)
@@ -46,7 +46,7 @@ func TestACheckThatFailsOnALostRecordShowsTheLossOnce(t *testing.T) {
 	cfg, program := storyConfig(NoFaults, "2"), crashAtFirstAck(effectWorker("1", false))
 	o, _ := runTold(t, cfg, 1, program)
 	r := newRunner(t.Name(), cfg, program)
-	report := r.describe(attempt{plan: o.result.Plan}, &o, &o, shrinking{})
+	report := r.Describe(attempt{Plan: o.Result.Plan}, &o, &o, shrinking{})
 	for _, part := range []string{"cause: ", "unsafe: acks=1", " leader of partition orders-0"} {
 		if strings.Count(report, part) != 1 {
 			t.Errorf("want %q once in:\n%s", part, report)
@@ -68,7 +68,7 @@ func TestABlackoutNamesAllBrokersAndSuggestsFlushing(t *testing.T) {
 		c.RunFor(2 * time.Second)
 		c.Calm()
 	})
-	hasInOrder(t, o.story, "flush.messages=1", "FAULT: brokers n1, n2 and n3 lose power")
+	hasInOrder(t, o.Story, "flush.messages=1", "FAULT: brokers n1, n2 and n3 lose power")
 }
 
 func TestALossNamesReplicasThatShareARack(t *testing.T) {
@@ -84,7 +84,7 @@ func TestALossNamesReplicasThatShareARack(t *testing.T) {
 		c.RunFor(2 * time.Second)
 		c.Calm()
 	})
-	hasInOrder(t, o.story, "n1 and n3 share rack a")
+	hasInOrder(t, o.Story, "n1 and n3 share rack a")
 }
 
 func TestALossWithOneInSyncReplicaNamesTheSetting(t *testing.T) {
@@ -103,7 +103,7 @@ func TestALossWithOneInSyncReplicaNamesTheSetting(t *testing.T) {
 		c.RunFor(2 * time.Second)
 		c.Calm()
 	})
-	hasInOrder(t, o.story, "cause: [^\n]*min.insync.replicas=1 allows that", `FAULT: replica Fetch requests from broker n\d`, `FAULT: replica Fetch`,
+	hasInOrder(t, o.Story, "cause: [^\n]*min.insync.replicas=1 allows that", `FAULT: replica Fetch requests from broker n\d`, `FAULT: replica Fetch`,
 		`ISR of orders-0 shrank to n\d alone`, "loses power", "without the record", "became the leader")
 }
 
@@ -125,7 +125,7 @@ func TestACompoundFaultIsListedAsItsSteps(t *testing.T) {
 				shop.Send("orders", "", "order")
 				c.RunFor(20 * time.Second)
 			})
-			list := o.faults(1, 0)
+			list := o.Faults(1, 0)
 			hasInOrder(t, list, append([]string{"^1 fault"}, steps...)...)
 			if strings.Contains(list, fault) {
 				t.Errorf("the list has the fault syntax:\n%s", list)

@@ -36,16 +36,16 @@ type evidence []runEvent
 func gatherEvidence(t *testing.T, cfg Config, seed uint64, program func(*Cluster)) evidence {
 	t.Helper()
 	r := newRunner(t.Name(), cfg, program)
-	p, err := r.cfg.plan(seed)
+	p, err := r.Config.PlanOf(seed)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var trace strings.Builder
 	rec, done := &recording.Recording{Plan: p}, make(chan struct{})
 	go func() { // a failed check may end its goroutine
-		c, opts := newCluster(r.test, attempt{plan: p}, hooks{}), rec.Options()
+		c, opts := newCluster(r.test, attempt{Plan: p}, hooks{}), rec.Options()
 		opts.Trace = &trace
-		c.open(attempt{plan: p}, opts)
+		c.open(attempt{Plan: p}, opts)
 		defer func() {
 			c.ending()
 			c.finish()
@@ -53,7 +53,7 @@ func gatherEvidence(t *testing.T, cfg Config, seed uint64, program func(*Cluster
 			c.endThreads()
 			close(done)
 		}()
-		c.play(r.fn.(steppedFunction))
+		c.play(r.Function.(steppedFunction))
 	}()
 	<-done
 	return append(traceEvents(trace.String(), rec), requestEvents(rec)...)
@@ -307,12 +307,12 @@ func TestEveryLineOfAStoryIsAnEventOfItsRun(t *testing.T) {
 					t.Fatalf("only %d of %d seeds fail", found, seed)
 				}
 				o, _ := runTold(t, row.cfg, seed, row.program)
-				if o.key() == "" {
+				if o.Key() == "" {
 					continue
 				}
 				found++
 				all := gatherEvidence(t, row.cfg, seed, row.program)
-				for _, story := range []string{o.fails[0].Text, o.story} {
+				for _, story := range []string{o.Fails[0].Text, o.Story} {
 					if lines := all.unfounded(story); lines != nil {
 						t.Errorf("seed %d: the run has no event for\n%s\nin\n%s", seed, strings.Join(lines, "\n"), story)
 					}

@@ -101,18 +101,18 @@ func runTold(t *testing.T, cfg Config, seed uint64, program func(*Cluster)) (out
 	t.Helper()
 	var ran *Cluster
 	r := newRunner(t.Name(), cfg, func(c *Cluster) { ran = c; program(c) })
-	p, err := r.cfg.plan(seed)
+	p, err := r.Config.PlanOf(seed)
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := r.traced(t, attempt{plan: p}, artifacts{Story: true})
+	o := r.Traced(t, attempt{Plan: p}, artifacts{Story: true})
 	return o, ran
 }
 
 // reportOf returns the failures of a run with their stories.
 func reportOf(o outcome) (text string) {
-	for _, f := range o.fails {
+	for _, f := range o.Fails {
 		text += f.Text + "\n"
 	}
-	return text + o.story
+	return text + o.Story
 }

@@ -79,42 +79,42 @@ func (x *executor) Ran(judged *search.Outcome) {
 
 func (x *executor) tellRun(judged *search.Outcome) {
 	t, run := x.t, ranOf(judged)
-	in, o := run.in, &run.outcome
+	in, o := run.In, &run.outcome
 	t.Helper()
 	x.accepted = append(x.accepted, judged.Met.IDs()...)
 	x.tiny = xslices.Union(x.tiny, o.TinyDurations)
 	x.showAccepted(in, judged.Met)
 	switch x.told = run; {
-	case o.Skipped && x.drawn != nil: // rapid draws another case
+	case o.Skipped && x.Case != nil: // rapid draws another case
 	case in.err != nil:
 		t.Error(escape.Text(in.err.Error()))
 	case judged.Result == search.Interrupted:
 		x.skip = tooLong
-		if o.key() == timedOut {
-			x.lastWords = cmp.Or(x.lastWords, in.name+": "+x.describe(in.attempt, o, o, shrinking{})+"replay: "+x.replayLine(in))
+		if o.Key() == timedOut {
+			x.lastWords = cmp.Or(x.lastWords, in.name+": "+x.Describe(in.attempt, o, o, shrinking{})+"replay: "+x.replayLine(in))
 		}
-	case judged.Result == search.Pass && x.search.Replays && run.absentInstance() != "":
+	case judged.Result == search.Pass && x.Search.Replays && run.absentInstance() != "":
 		t.Error(escape.Text(fmt.Sprintf("a fault names %s, but the test's instances are %q", run.absentInstance(), run.Instances)))
 	case judged.Result == search.Pass:
 		x.tellPass(judged)
-	case run.differs != "":
-		t.Error(escape.Text(run.differs + "\n" + run.clockNotes() + "replay: " + x.replayLine(in)))
-		if o.key() != "" && x.cfg.live {
-			x.report(t, in, x.rerunForReport(t, in, nil, o), o, shrinking{runs: -1})
+	case run.Differs != "":
+		t.Error(escape.Text(run.Differs + "\n" + run.ClockNotes() + "replay: " + x.replayLine(in)))
+		if o.Key() != "" && x.Config.Live {
+			x.report(t, in, x.rerunForReport(t, in, nil, o), o, shrinking{Runs: -1})
 		}
 	case o.Skipped:
 		x.showRun(in, o, overview.Unchecked)
-		x.skip, x.skipped = cmp.Or(strings.TrimSpace(strings.Join(o.output, "\n")), judged.Missed), x.skipped+1
-	case o.key() == clientLock:
+		x.skip, x.Skipped = cmp.Or(strings.TrimSpace(strings.Join(o.Output, "\n")), judged.Missed), x.Skipped+1
+	case o.Key() == clientLock:
 		x.showRun(in, o, overview.Unchecked)
-		x.incomplete = append(x.incomplete, in.name+": "+o.fails[0].String())
-		x.skip = fmt.Sprintf("not checked, because the standard Go runtime cannot finish this run: %v\nreplay: %s", o.fails[0], x.replayLine(in))
+		x.Incomplete = append(x.Incomplete, in.name+": "+o.Fails[0].String())
+		x.skip = fmt.Sprintf("not checked, because the standard Go runtime cannot finish this run: %v\nreplay: %s", o.Fails[0], x.replayLine(in))
 	case judged.EndAccepted:
 		if judged.Excused && !o.Complete {
 			x.leaveOut(t, "checks after "+judged.Mistake.Subject, "an accepted failure aborts the test function, so its later checks do not run; use Errorf instead of Fatalf, or accept this gap too")
 		}
 		x.showRun(in, o, overview.Known)
-		x.skip = fmt.Sprintf("%s accepts this failure: %v", baseline.FileName, o.printed(0))
+		x.skip = fmt.Sprintf("%s accepts this failure: %v", baseline.FileName, o.Printed(0))
 	case judged.WarnsOnly() && judged.Unavoidable:
 		x.tellFinding(t, judged)
 	case judged.WarnsOnly():
@@ -126,21 +126,21 @@ func (x *executor) tellRun(judged *search.Outcome) {
 
 func (x *executor) tellPass(judged *search.Outcome) {
 	t, run := x.t, ranOf(judged)
-	in, o, state := run.in, &run.outcome, overview.Passed
+	in, o, state := run.In, &run.outcome, overview.Passed
 	t.Helper()
-	if run.differs != "" {
-		x.leaveOut(t, "determinism", run.differs)
+	if run.Differs != "" {
+		x.leaveOut(t, "determinism", run.Differs)
 	}
-	if x.search.Replays && in.replay == "" {
+	if x.Search.Replays && in.replay == "" {
 		x.warnIfMissed(run)
 	}
 	if len(judged.Met.Accepted) > 0 {
 		state = overview.Known
 	}
-	if x.drawn == nil { // rapid has its own log
-		t.Log(o.passText())
+	if x.Case == nil { // rapid has its own log
+		t.Log(o.PassText())
 	}
-	x.passed(t, in.attempt, o)
+	x.Passed(t, in.attempt, o)
 	x.showRun(in, o, state)
 	x.repairs.add(in.name, o.Repaired)
 	x.hasServices = x.hasServices || o.Services > 0
@@ -153,38 +153,38 @@ func (x *executor) tellPass(judged *search.Outcome) {
 // warnIfMissed warns if a replay has passed only because its faults no longer strike.
 func (x *executor) warnIfMissed(replay *ran) {
 	x.t.Helper()
-	if why := replay.missed(); why != "" {
+	if why := replay.Missed(); why != "" {
 		x.printWarning(x.t, "this replay does not prove a fix, because "+why+"; run the whole test")
 	}
 }
 
 // failed shrinks, stores and reports a failure, unless the config wants it.
 func (x *executor) failed(judged *search.Outcome) {
-	t, in, o := x.t, ranOf(judged).in, &ranOf(judged).outcome
+	t, in, o := x.t, ranOf(judged).In, &ranOf(judged).outcome
 	t.Helper()
-	if o.isWanted(x.cfg) {
+	if o.IsWanted(x.Config) {
 		x.tellWanted(judged)
 		return
 	}
 	if judged.Result == search.Fatal {
 		x.showFailure(in, o, overview.Failed, "")
-		t.Error(escape.Text(o.fails[0].Text))
+		t.Error(escape.Text(o.Fails[0].Text))
 		return
 	}
 	isStorable := x.isStorable(in, o)
 	defer x.announce(t, &in, o)()
 	small, how := x.shrinkFirst(&in, judged, func(a attempt) outcome { return x.runForReport(t, input{attempt: a}) })
-	if small = x.rerunForReport(t, in, small, o); len(small.script.repeated) == 0 { // the plan alone gives the same run
-		in.repeatsFaults = false
+	if small = x.rerunForReport(t, in, small, o); len(small.Script.Repeated) == 0 { // the plan alone gives the same run
+		in.RepeatsFaults = false
 	}
-	if isInterrupted := how.runs < 0 || how.runs > 0 && small == o; isStorable && !(isInterrupted && in.stored != "") {
+	if isInterrupted := how.Runs < 0 || how.Runs > 0 && small == o; isStorable && !(isInterrupted && in.stored != "") {
 		in.stored = x.store(t, in.attempt, small)
 	}
-	if x.failure = (&foundFailure{in, small, o, how}); x.drawn == nil { // rapid first shrinks the draws
+	if x.failure = (&foundFailure{in, small, o, how}); x.Case == nil { // rapid first shrinks the draws
 		x.reportFailure()
 	}
-	if !x.search.KeepGoing {
-		x.search.Offers = append(x.search.Offers, x.search.OffersOf(judged, x.judged(judged.Attempt, &ran{in: in, outcome: *small}))...)
+	if !x.Search.KeepGoing {
+		x.Search.Offers = append(x.Search.Offers, x.Search.OffersOf(judged, x.Judged(judged.Attempt, &ran{In: in, outcome: *small}))...)
 	}
 }
 
@@ -205,7 +205,7 @@ func (x *executor) reportFailure() {
 func (x *executor) Repaired(judged *search.Outcome, warnings []exits.Warning, accepted []string) {
 	x.accepted = append(x.accepted, accepted...)
 	for _, w := range warnings {
-		in, isNew := ranOf(judged).in, x.repairs.told.Add(w)
+		in, isNew := ranOf(judged).In, x.repairs.told.Add(w)
 		if isNew {
 			x.later(func() {
 				x.t.Helper()
@@ -217,10 +217,10 @@ func (x *executor) Repaired(judged *search.Outcome, warnings []exits.Warning, ac
 
 func (x *executor) Explain(judged *search.Outcome) (headline, story, replay string) {
 	run := ranOf(judged)
-	if len(run.fails) > 0 {
-		headline, story, _ = strings.Cut(run.fails[0].Text, "\n") // a test may fail with any message
+	if len(run.Fails) > 0 {
+		headline, story, _ = strings.Cut(run.Fails[0].Text, "\n") // a test may fail with any message
 	}
-	return headline, story, x.replayLine(run.in)
+	return headline, story, x.replayLine(run.In)
 }
 
 func (x *executor) Listed(list []service.Situation, _ int) {

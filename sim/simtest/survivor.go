@@ -24,21 +24,21 @@ type survivor struct {
 	// A run with an erasure adds the memory that still had the record, and whether it has got its effect.
 	Left    []memory.Holder
 	Reached bool
-	needs   *memory.Holder // see trySuspects
+	Needs   *memory.Holder // see trySuspects
 }
 
 func (s survivor) isIn(text string) bool {
 	return text == s.ID || text == s.Value || ledger.HasID(s.ID, text)
 }
 
-func (s survivor) kind() string {
+func (s survivor) Kind() string {
 	return fmt.Sprintln(promise.ServiceOf(s.Machine), s.Topic, s.Effects, s.MayBeStored)
 }
 
-// inMemory reports whether a real crash would have erased the record. The holder is zero if it is not known.
-func (s survivor) inMemory() (memory.Holder, bool) {
-	if s.needs != nil {
-		return *s.needs, true
+// InMemory reports whether a real crash would have erased the record. The holder is zero if it is not known.
+func (s survivor) InMemory() (memory.Holder, bool) {
+	if s.Needs != nil {
+		return *s.Needs, true
 	}
 	others := xslices.Filter(s.AtKill, func(h memory.Holder) bool { return !h.Fake && (!h.OfTest || s.Taken) })
 	for _, h := range others {
@@ -50,16 +50,16 @@ func (s survivor) inMemory() (memory.Holder, bool) {
 	return cmp.Or(others...), !s.MayBeStored && !inFake
 }
 
-func (s survivor) subject() string { return "memory of " + promise.ServiceOf(s.Machine) }
+func (s survivor) Subject() string { return "memory of " + promise.ServiceOf(s.Machine) }
 
-// suspects returns the containers into which a service has put the record.
-func (s survivor) suspects() []memory.Holder {
+// Suspects returns the containers into which a service has put the record.
+func (s survivor) Suspects() []memory.Holder {
 	return xslices.Filter(s.AtKill, func(h memory.Holder) bool { return h.Direct && h.OfProcess && !h.Fake && !h.OfTest })
 }
 
-// erased returns the suspects from which a control run has removed the record.
-func (s survivor) erased() []memory.Holder {
-	return xslices.Filter(s.suspects(), func(h memory.Holder) bool { return !slices.Contains(s.Left, h) })
+// Erased returns the suspects from which a control run has removed the record.
+func (s survivor) Erased() []memory.Holder {
+	return xslices.Filter(s.Suspects(), func(h memory.Holder) bool { return !slices.Contains(s.Left, h) })
 }
 
-func (s survivor) isLost() bool { return !s.Reached && len(s.erased()) > 0 }
+func (s survivor) IsLost() bool { return !s.Reached && len(s.Erased()) > 0 }

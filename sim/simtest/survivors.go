@@ -22,15 +22,15 @@ const mostExamined = 2
 func (r *runner) checkSurvivors(t testing.TB, a attempt, o *outcome) {
 	t.Helper()
 	list := xslices.Filter(o.Survivors, func(s survivor) bool {
-		return xslices.Count(r.examined, func(kind string) bool { return kind == s.kind() }) < mostExamined && !slices.Contains(r.examined, s.subject())
+		return xslices.Count(r.examined, func(kind string) bool { return kind == s.Kind() }) < mostExamined && !slices.Contains(r.examined, s.Subject())
 	})
 	if len(list) == 0 {
 		return
 	}
-	r.examined = append(r.examined, xslices.Union(xslices.Map(list, survivor.kind))...)
+	r.examined = append(r.examined, xslices.Union(xslices.Map(list, survivor.Kind))...)
 	if r.procs != nil {
 		a.Probe = &probeOrder{Survivors: list}
-		second := r.repeat(a, "")
+		second := r.Repeat(a, "")
 		if len(second.Examined) > 0 { // otherwise the first run decides alone
 			list = second.Examined
 		}
@@ -40,12 +40,12 @@ func (r *runner) checkSurvivors(t testing.TB, a attempt, o *outcome) {
 		ends = xslices.AppendNew(ends, s.ProcessEnd)
 	}
 	for _, end := range ends {
-		own := xslices.Filter(list, func(s survivor) bool { return s.ProcessEnd == end && !slices.Contains(r.examined, s.subject()) })
+		own := xslices.Filter(list, func(s survivor) bool { return s.ProcessEnd == end && !slices.Contains(r.examined, s.Subject()) })
 		own = r.trySuspects(a, own)
 		for _, s := range own {
-			if holder, is := s.inMemory(); is {
-				r.examined = append(r.examined, s.subject())
-				r.leaveOut(t, s.subject(), survivorText(s, holder))
+			if holder, is := s.InMemory(); is {
+				r.examined = append(r.examined, s.Subject())
+				r.leaveOut(t, s.Subject(), survivorText(s, holder))
 				break
 			}
 		}

@@ -14,26 +14,26 @@ import (
 // trySuspects returns the survivors of one process without their harmless holders, or else one survivor with the holder that it needs.
 // They stay as they are if all control runs break.
 func (r *runner) trySuspects(a attempt, list []survivor) []survivor {
-	suspects := slices.Concat(xslices.Map(list, survivor.suspects)...)
+	suspects := slices.Concat(xslices.Map(list, survivor.Suspects)...)
 	if len(suspects) == 0 {
 		return list
 	}
-	after := r.erase(a, list, erasure{suspects, theirVariables})
+	after := r.erase(a, list, erasure{Holders: suspects, Restore: theirVariables})
 	if after == nil {
-		after = r.erase(a, list, erasure{suspects, noVariables})
+		after = r.erase(a, list, erasure{Holders: suspects, Restore: noVariables})
 	}
-	if after == nil || slices.ContainsFunc(after, survivor.isLost) { // another variable may keep a restart from reading its store
-		fresh := r.erase(a, list, erasure{suspects, ownVariables})
-		if after == nil || fresh != nil && !slices.ContainsFunc(fresh, survivor.isLost) {
+	if after == nil || slices.ContainsFunc(after, survivor.IsLost) { // another variable may keep a restart from reading its store
+		fresh := r.erase(a, list, erasure{Holders: suspects, Restore: ownVariables})
+		if after == nil || fresh != nil && !slices.ContainsFunc(fresh, survivor.IsLost) {
 			after = fresh
 		}
 	}
 	for i, s := range after {
-		if s.isLost() {
-			s.needs = r.neededOf(a, list[i], s.erased())
+		if s.IsLost() {
+			s.Needs = r.neededOf(a, list[i], s.Erased())
 			return []survivor{s}
 		}
-		list[i].AtKill = xslices.Filter(s.AtKill, func(h memory.Holder) bool { return !slices.Contains(s.erased(), h) })
+		list[i].AtKill = xslices.Filter(s.AtKill, func(h memory.Holder) bool { return !slices.Contains(s.Erased(), h) })
 	}
 	return list
 }
@@ -41,8 +41,8 @@ func (r *runner) trySuspects(a attempt, list []survivor) []survivor {
 // neededOf chooses the holder that a report names.
 func (r *runner) neededOf(a attempt, s survivor, holders []memory.Holder) *memory.Holder {
 	for _, h := range holders[1:] {
-		after := r.erase(a, []survivor{s}, erasure{[]memory.Holder{h}, theirVariables})
-		if slices.ContainsFunc(after, survivor.isLost) {
+		after := r.erase(a, []survivor{s}, erasure{Holders: []memory.Holder{h}, Restore: theirVariables})
+		if slices.ContainsFunc(after, survivor.IsLost) {
 			return &h
 		}
 	}
@@ -55,8 +55,8 @@ func (r *runner) erase(a attempt, list []survivor, e erasure) []survivor {
 		s.Left = s.AtKill
 		return s
 	})}
-	o := r.repeat(a, "")
-	isEarly := func(s survivor) bool { return !s.Reached && o.key() != "" && time.Duration(o.fails[0].At) <= s.Done }
+	o := r.Repeat(a, "")
+	isEarly := func(s survivor) bool { return !s.Reached && o.Key() != "" && time.Duration(o.Fails[0].At) <= s.Done }
 	if slices.ContainsFunc(o.Examined, isEarly) {
 		return nil
 	}

@@ -25,31 +25,31 @@ func (r *runner) checkVariables(t testing.TB, a attempt, o *outcome) {
 	kind := fmt.Sprint("reset ", o.Redelivered)
 	isDone := slices.Contains(r.examined, variablesSubject) || xslices.Count(r.examined, func(k string) bool { return k == kind }) >= mostResets
 	subject := "memory of " + promise.ServiceOf(o.Ended) // as for a survivor
-	if isDone || slices.Contains(r.examined, subject) || o.Ended == "" || r.procs == nil || !r.procs.deterministic() {
+	if isDone || slices.Contains(r.examined, subject) || o.Ended == "" || r.procs == nil || !r.procs.Deterministic() {
 		return
 	}
 	r.examined = append(r.examined, kind)
-	ofTest := r.testVariables()
+	ofTest := r.TestVariables()
 	control := func(only string) outcome {
-		a.Probe = &probeOrder{Reset: &reset{only, ofTest}}
-		return r.repeat(a, "")
+		a.Probe = &probeOrder{Reset: &reset{Only: only, OfTest: ofTest}}
+		return r.Repeat(a, "")
 	}
 	// The reset can crash a process that goes on, and the test may keep the results for its own assertions in its variables.
 	needs := func(o *outcome, variables ...string) bool {
-		isAssertion := o.Mistakes[o.key()] != nil || strings.HasPrefix(o.key(), failedT)
+		isAssertion := o.Mistakes[o.Key()] != nil || strings.HasPrefix(o.Key(), failedT)
 		ofService := !slices.ContainsFunc(variables, func(v string) bool { return isDeclared(v, ofTest) })
 		return len(variables) > 0 && (o.Broken != "" || isAssertion && ofService)
 	}
 	all := control("")
-	if all.key() == "" {
-		if all.Complete && len(all.restored) == 0 { // the services have no such state
+	if all.Key() == "" {
+		if all.Complete && len(all.Restored) == 0 { // the services have no such state
 			r.examined = append(r.examined, variablesSubject)
 		}
 		return
 	}
-	names, failed := all.restored, &all
-	if len(all.restored) > 1 {
-		for _, v := range all.restored[:min(len(all.restored), mostVariables)] {
+	names, failed := all.Restored, &all
+	if len(all.Restored) > 1 {
+		for _, v := range all.Restored[:min(len(all.Restored), mostVariables)] {
 			if one := control(v); needs(&one, v) {
 				names, failed = []string{v}, &one
 				break
@@ -57,10 +57,10 @@ func (r *runner) checkVariables(t testing.TB, a attempt, o *outcome) {
 		}
 	}
 	if needs(failed, names...) {
-		headline, _, _ := strings.Cut(failed.printed(0).Text, "\n")
+		headline, _, _ := strings.Cut(failed.Printed(0).Text, "\n")
 		r.examined = append(r.examined, variablesSubject)
 		r.leaveOut(t, subject, fmt.Sprintf("the pass relies on the package variable %s, which a real restart would reset. With that reset the run fails: %s\n"+
 			"Keep such state in Cluster.Transaction. If the variable is a fake database, see \"Shared memory\" in docs/reference/go.md",
-			strings.Join(r.likeliest(names, nil), ", "), headline))
+			strings.Join(r.Likeliest(names, nil), ", "), headline))
 	}
 }

@@ -31,7 +31,7 @@ const (
 // tally has the faults that have occurred.
 type tally []faultKind
 
-func (t tally) of(s side) tally {
+func (t tally) Of(s side) tally {
 	return xslices.Filter(t, func(k faultKind) bool { return k.Of == s })
 }
 
@@ -40,7 +40,7 @@ func (t tally) String() string {
 	var sides []string
 	for _, s := range []side{ofClients, ofBrokers, ofLoad} {
 		times := map[string]int{}
-		for _, k := range t.of(s) {
+		for _, k := range t.Of(s) {
 			times[k.Action]++
 		}
 		actions := slices.SortedFunc(maps.Keys(times), func(a, b string) int { return cmp.Or(times[b]-times[a], cmp.Compare(a, b)) })
@@ -54,6 +54,6 @@ func (t tally) String() string {
 	return fmt.Sprintf("%s (%s)", phrase.Count(len(t), "fault"), strings.Join(sides, "; "))
 }
 
-func (t tally) families() []service.Family {
+func (t tally) Families() []service.Family {
 	return xslices.Union(xslices.Map(t, func(k faultKind) service.Family { return k.Family }))
 }

@@ -8,12 +8,12 @@ import (
 
 // chooseTimeouts sets the TCP timeouts of a run, and returns the round of its attempt without service.ShortTCPTimeouts.
 func (c *Cluster) chooseTimeouts(a attempt) service.Round {
-	round, short := a.round.SplitTCP()
+	round, short := a.Round.SplitTCP()
 	switch {
-	case short || c.cfg.scenarios != nil || c.cfg.setsTCPTimeout(a.plan):
+	case short || c.cfg.Scenarios != nil || c.cfg.SetsTCPTimeout(a.Plan):
 		rounds.UseLinuxTimeouts(c.stage, false)
-	case c.cfg.hasRandomConfigs(): // the seed's timeout is one of them, but never applies to real clients
-		c.onLinux = c.cfg.live
+	case c.cfg.HasRandomConfigs(): // the seed's timeout is one of them, but never applies to real clients
+		c.onLinux = c.cfg.Live
 	default:
 		rounds.UseLinuxTimeouts(c.stage, true)
 		c.onLinux = true

@@ -15,12 +15,12 @@ import (
 // test is what all runs of one call of Run, Live or Fuzz share, or of one rapid case.
 type test struct {
 	userCode
-	name  string
-	call  int // which call in its test this is, counted from 1
-	cfg   config
-	fn    function
-	drawn *property.Case // nil unless rapid has chosen the run
-	tb    testing.TB     // whose methods the function may call; see reportTo. It may be nil
+	Name     string
+	Call     int // which call in its test this is, counted from 1
+	Config   config
+	Function function
+	Case     *property.Case // nil unless rapid has chosen the run
+	TB       testing.TB     // whose methods the function may call; see reportTo. It may be nil
 }
 
 // function is the user's test function. Package simtest has one implementation for Run, and one for Live.
@@ -39,34 +39,34 @@ type hooks struct {
 	Done    func(outcome) // may be called before the goroutines of the test and its services have ended
 }
 
-// reportTo names the test whose methods the function may call.
-func (r *test) reportTo(t testing.TB) (undo func()) {
-	r.tb = t
-	return r.fn.TakeMessages(t)
+// ReportTo names the test whose methods the function may call.
+func (r *test) ReportTo(t testing.TB) (undo func()) {
+	r.TB = t
+	return r.Function.TakeMessages(t)
 }
 
-// trialName is the name of the test in the file of mistakes.
-func (r *test) trialName() string {
-	if r.call > 1 {
-		return fmt.Sprint(r.name, " ", r.call)
+// TrialName is the name of the test in the file of mistakes.
+func (r *test) TrialName() string {
+	if r.Call > 1 {
+		return fmt.Sprint(r.Name, " ", r.Call)
 	}
-	return r.name
+	return r.Name
 }
 
-// line returns the command that runs this test with the given environment variable.
-func (r *test) line(env string) string {
-	if r.drawn != nil {
-		return strings.TrimSpace(gotest.Command(env, r.name) + " " + r.drawn.Replay)
+// Line returns the command that runs this test with the given environment variable.
+func (r *test) Line(env string) string {
+	if r.Case != nil {
+		return strings.TrimSpace(gotest.Command(env, r.Name) + " " + r.Case.Replay)
 	}
-	return gotest.Command(env, r.name)
+	return gotest.Command(env, r.Name)
 }
 
-func (r *test) regressionCases() gotest.Store { return gotest.StoreOf(r.name, r.call) }
+func (r *test) RegressionCases() gotest.Store { return gotest.StoreOf(r.Name, r.Call) }
 
-// place adds the position of a goroutine to a failure, and returns its relevant frames.
-func (r *test) place(f *failure, g goroutine) []string {
-	at, stack := r.shorten(g.frames)
-	if slices.ContainsFunc(g.frames, r.owns) {
+// Place adds the position of a goroutine to a failure, and returns its relevant frames.
+func (r *test) Place(f *failure, g goroutine) []string {
+	at, stack := r.Shorten(g.Frames)
+	if slices.ContainsFunc(g.Frames, r.Owns) {
 		f.Key += " " + at
 		f.Text = at + ": " + f.Text
 	}

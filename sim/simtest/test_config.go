@@ -29,11 +29,11 @@ type config struct {
 	Strict, KeepGoing, Lossless, Idle, AllowCrashLoops bool
 	Plan                                               func(*cluster.Plan)
 
-	live        bool     // the test function uses real clients
-	fixedPhase  bool     // the test has set FaultsFor
-	openBrokers bool     // it has not set Brokers
-	minimizes   bool     // it has set no limit of shrinking; the defaults then limit only the search for milder faults
-	scenarios   []string // set by CheckEngine
+	Live        bool     // the test function uses real clients
+	FixedPhase  bool     // the test has set FaultsFor
+	OpenBrokers bool     // it has not set Brokers
+	Minimizes   bool     // it has set no limit of shrinking; the defaults then limit only the search for milder faults
+	Scenarios   []string // set by CheckEngine
 }
 
 // topicConfig is a simtest.Topic.
@@ -51,9 +51,9 @@ type groupSettings struct {
 
 const defaultLimit = 5 * time.Minute
 
-// withDefaults completes the config of Run, or of Live.
-func (c config) withDefaults(live bool) config {
-	c.live, c.fixedPhase, c.openBrokers = live, c.FaultsFor != 0, c.Brokers == 0 && c.Engine == nil && len(c.Racks) == 0
+// WithDefaults completes the config of Run, or of Live.
+func (c config) WithDefaults(live bool) config {
+	c.Live, c.FixedPhase, c.OpenBrokers = live, c.FaultsFor != 0, c.Brokers == 0 && c.Engine == nil && len(c.Racks) == 0
 	if live {
 		c.FaultsFor = cmp.Or(c.FaultsFor, time.Minute)
 	}
@@ -65,19 +65,19 @@ func (c config) withDefaults(live bool) config {
 	if c.Engine != nil {
 		c.Engine = loadedOnce(sync.OnceValues(c.Engine.Load))
 	}
-	if e, _ := c.engine(); e != nil { // the plan has the error
+	if e, _ := c.LoadEngine(); e != nil { // the plan has the error
 		def(&c.Brokers, min(int(e.MaxBrokers), plan.DefaultBrokers))
 	}
 	def(&c.Brokers, plan.DefaultBrokers)
-	if n := c.partitions(); n > manyPartitions && c.ShrinkTime == 0 && !c.realBrokers() {
+	if n := c.partitions(); n > manyPartitions && c.ShrinkTime == 0 && !c.RealBrokers() {
 		def(&c.ShrinkRuns, max(20, 100*manyPartitions/n))
 	}
-	c.minimizes = c.ShrinkRuns == 0 && c.ShrinkTime == 0 && !c.realBrokers()
+	c.Minimizes = c.ShrinkRuns == 0 && c.ShrinkTime == 0 && !c.RealBrokers()
 	seeds, shrinkTime := 10, 4*time.Hour
 	if c.hitsSimulatedClients() { // a seed has only a few of their many kinds of faults, and one of these is mostly enough
 		seeds, shrinkTime = 20, 2*time.Hour
 	}
-	if c.realBrokers() {
+	if c.RealBrokers() {
 		seeds = 1
 		def(&c.ShrinkRuns, 5)
 	}
@@ -105,12 +105,12 @@ func (c config) partitions() (sum int) {
 	return sum
 }
 
-// check returns an error for a field that is wrong with any seed.
-func (c config) check() error {
+// Check returns an error for a field that is wrong with any seed.
+func (c config) Check() error {
 	switch {
-	case len(c.Topics) == 0 && c.scenarios == nil:
+	case len(c.Topics) == 0 && c.Scenarios == nil:
 		return errors.New(`the config has no topic; add one, as in: Topics: []simtest.Topic{{Name: "orders", Partitions: 3}}`)
-	case c.Situations != "" && !c.live:
+	case c.Situations != "" && !c.Live:
 		return errors.New("Config.Situations (fault scenarios) needs simtest.Live; in Run, set Faults: simtest.Everywhere")
 	case !c.Faults.known():
 		return fmt.Errorf("faults %q: use simtest.Everywhere, simtest.Budget or simtest.Unbounded, or a kind such as simtest.Crashes", c.Faults)
@@ -121,17 +121,17 @@ func (c config) check() error {
 	case c.Seeds > 0 && c.SeedsFor > 0:
 		return errors.New("set either Seeds or SeedsFor")
 	}
-	if err := c.selection().Lists().Check(); err != nil {
+	if err := c.Selection().Lists().Check(); err != nil {
 		return fmt.Errorf("Config.Situations: %w", err)
 	}
 	return nil
 }
 
-// checkGuided returns an error for a field that has no effect when a tool chooses the runs, whose number the flag sets.
-func (c config) checkGuided(tool, flag string) error {
+// CheckGuided returns an error for a field that has no effect when a tool chooses the runs, whose number the flag sets.
+func (c config) CheckGuided(tool, flag string) error {
 	switch {
-	case c.expectsFailure():
-		field, _ := c.expectation()
+	case c.ExpectsFailure():
+		field, _ := c.Expectation()
 		return fmt.Errorf("%s needs simtest.Run or simtest.Live, because %s stops at the first failure", field, tool)
 	case c.SeedsFor != 0:
 		return fmt.Errorf("SeedsFor needs simtest.Run or simtest.Live; for %s, use %s", tool, flag)
@@ -139,15 +139,15 @@ func (c config) checkGuided(tool, flag string) error {
 	return nil
 }
 
-func (c config) selection() service.Selection {
+func (c config) Selection() service.Selection {
 	if words := service.Selection(strings.Fields(strings.ReplaceAll(c.Situations, ",", " "))); words.Check() == nil {
 		return words
 	}
 	return service.ParseSelection(c.Situations)
 }
 
-// isParallel reports whether several runs of Run may happen in this process at the same time.
-func (c config) isParallel() bool { return c.Parallel && !c.live && !c.realBrokers() }
+// IsParallel reports whether several runs of Run may happen in this process at the same time.
+func (c config) IsParallel() bool { return c.Parallel && !c.Live && !c.RealBrokers() }
 
-// testsBrokers reports whether the brokers themselves are under test. Then no run is screened or parked.
-func (c config) testsBrokers() bool { return c.Engine != nil || c.Mutant != "" || c.scenarios != nil }
+// TestsBrokers reports whether the brokers themselves are under test. Then no run is screened or parked.
+func (c config) TestsBrokers() bool { return c.Engine != nil || c.Mutant != "" || c.Scenarios != nil }

@@ -26,7 +26,7 @@ func TestOnlyATestWithoutOtherProcessesIsCached(t *testing.T) {
 	const envOther = "OTHER_PROCESS"
 	switch other := os.Getenv(envOther); other {
 	case "broker":
-		newRunner(t.Name(), Config{Engine: engineOfProcesses{}}, func(*Cluster) {}).newExecutor(t)
+		newRunner(t.Name(), Config{Engine: engineOfProcesses{}}, func(*Cluster) {}).NewExecutor(t)
 		return
 	case "none", "program":
 		t.Setenv(envProcess, sameProcess)

@@ -43,7 +43,7 @@ var errHalted = errors.New("a service has ended the run")
 func (c *Cluster) newThread(r *replica, host *scripted.Process) *thread {
 	t := &thread{c: c, replica: r, host: host, began: c.Now()}
 	c.threads = append(c.threads, t)
-	r.trail.restart()
+	r.trail.Restart()
 	t.start(func() {
 		err := r.service.main(&Process{t})
 		t.request = func() { t.exit(err) }
@@ -127,7 +127,7 @@ func (t *thread) Ended() { t.dead = true }
 // giveTurn lets the thread run until it waits. It returns false if that takes longer than Config.Patience; the run cannot continue then.
 func (t *thread) giveTurn() bool {
 	t.c.thread = t
-	if !t.co.resume() {
+	if !t.co.Resume() {
 		return false
 	}
 	t.c.thread = nil
@@ -144,7 +144,7 @@ func (t *thread) endIfDead() {
 func (t *thread) yield(ready func() bool) {
 	t.endIfDead()
 	t.ready = ready
-	t.co.suspend()
+	t.co.Suspend()
 	t.endIfDead()
 }
 

@@ -46,22 +46,22 @@ func newRecorder(a artifacts, o *run.RunOptions) *recorder {
 
 // write writes the timeline of a failed run. An error is part of the output of the run.
 func (r *recorder) write(c *Cluster, p plan.Plan, o *outcome) {
-	if r == nil || o.key() == "" {
+	if r == nil || o.Key() == "" {
 		return
 	}
 	observed := r.rec.History
 	defer func() { r.rec.History = observed }()
 	r.rec.History = slices.Clone(observed) // the user's clients are added
-	r.rec.Plan, r.rec.Result, r.rec.Checked = p, o.result, o.result
+	r.rec.Plan, r.rec.Result, r.rec.Checked = p, o.Result, o.Result
 	promise.AddNames(r.rec, c.stage)
 	if r.Story {
-		o.story = c.runStory(o, r.rec)
+		o.Story = c.runStory(o, r.rec)
 	}
 	if r.Page == "" {
 		return
 	}
 	if err := atomicfile.SaveFrom(r.Page, func(w io.Writer) error { return r.page(c, o).Write(w, r.rec) }); err != nil {
-		o.lines = append(o.lines, fmt.Sprintf("cannot write the timeline: %v", err))
+		o.Lines = append(o.Lines, fmt.Sprintf("cannot write the timeline: %v", err))
 	}
 }
 
@@ -84,9 +84,9 @@ func (r *recorder) beforeCrash(c *Cluster, p plan.Plan) {
 		written++
 		due = at.Add(max(r.Crash.At.Sub(at)/4, clock.Microsecond))
 		c.mu.Lock()
-		o := outcome{journal: journal{fails: []failure{*r.Crash}, script: c.log.script}}
+		o := outcome{journal: journal{Fails: []failure{*r.Crash}, Script: c.log.Script}}
 		c.mu.Unlock()
-		o.result = run.Result{Verdict: run.Failed, Virtual: clock.Duration(max(at, r.Crash.At))}
+		o.Result = run.Result{Verdict: run.Failed, Virtual: clock.Duration(max(at, r.Crash.At))}
 		r.write(c, p, &o)
 	}
 	if c.live != nil {
@@ -99,11 +99,11 @@ var sourceLine = regexp.MustCompile(`^\S+\.go:\d+: `)
 
 // page collects what only the test knows.
 func (r *recorder) page(c *Cluster, o *outcome) *promise.Page {
-	f := o.fails[0]
+	f := o.Fails[0]
 	first, _, _ := strings.Cut(f.Text, "\n")
 	p := &promise.Page{Title: r.Title, Replay: r.Replay, Key: f.Key, Sentence: f.String(), Headline: sourceLine.ReplaceAllString(first, ""),
-		At: f.At, Faults: o.struck(), Steps: o.script.steps, Sent: c.everySent(), Services: map[string]string{}}
-	if p.Story = o.leading; f.Key == losslessKey {
+		At: f.At, Faults: o.Struck(), Steps: o.Script.Steps, Sent: c.everySent(), Services: map[string]string{}}
+	if p.Story = o.Leading; f.Key == losslessKey {
 		if !r.Story { // the text of Live has no events for a loss
 			loss, _ := c.lossToTell(r.rec, true)
 			p.Story = loss.Story

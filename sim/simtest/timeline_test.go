@@ -64,14 +64,14 @@ func TestTheTimelineOfATestFollowsTheWrongRecord(t *testing.T) {
 		billing.AtLeastOnce(c.Acked("orders"))
 	}
 	r := newRunner(t.Name(), Config{Topics: []Topic{{Name: "orders"}}}, fn)
-	p, err := r.cfg.plan(1)
+	p, err := r.Config.PlanOf(1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	files := artifacts{Page: filepath.Join(t.TempDir(), pageName), Title: "orders", Replay: "go test"}
-	r.fn.Play(t, r.test, attempt{plan: p, options: options{Files: files}}, hooks{Done: func(o outcome) {
-		if !strings.HasPrefix(o.key(), "AtLeastOnce") {
-			t.Errorf("%q, %v", o.key(), o.fails)
+	r.Function.Play(t, r.test, attempt{Plan: p, options: options{Files: files}}, hooks{Done: func(o outcome) {
+		if !strings.HasPrefix(o.Key(), "AtLeastOnce") {
+			t.Errorf("%q, %v", o.Key(), o.Fails)
 		}
 	}})
 	d := readPage(t, files.Page)
@@ -127,14 +127,14 @@ func TestTheTimelineOfASimulatedTest(t *testing.T) {
 		c.Await(audit.HasAllOf(shop))
 		c.Check(false, "no pears")
 	})
-	p, err := r.cfg.plan(1)
+	p, err := r.Config.PlanOf(1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	files := artifacts{Page: filepath.Join(t.TempDir(), pageName)}
-	o := r.traced(t, attempt{plan: p}, files)
+	o := r.Traced(t, attempt{Plan: p}, files)
 	d := readPage(t, files.Page)
-	if d.Story.Headline != "no pears" || d.Story.Name == "" || d.Run.Verdict != "fail" || d.Run.Sentence != o.fails[0].String() {
+	if d.Story.Headline != "no pears" || d.Story.Name == "" || d.Run.Verdict != "fail" || d.Run.Sentence != o.Fails[0].String() {
 		t.Errorf("%+v, %q", d.Story, d.Run.Sentence)
 	}
 	var clients []string

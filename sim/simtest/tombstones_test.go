@@ -34,8 +34,8 @@ func TestChecksOfEffectsWithTombstones(t *testing.T) {
 			rows.Once(c.Acked("orders").By(x.id))
 			return nil
 		})
-		if (o.key() != "") != x.fails || (len(o.Gaps) > 0) != x.gap {
-			t.Errorf("%s: failures %v, gaps %v", x.name, o.fails, o.Gaps)
+		if (o.Key() != "") != x.fails || (len(o.Gaps) > 0) != x.gap {
+			t.Errorf("%s: failures %v, gaps %v", x.name, o.Fails, o.Gaps)
 		}
 	}
 }
@@ -68,8 +68,8 @@ func TestATombstoneWithTheIDOfAnotherRecordIsAGap(t *testing.T) {
 			rows.Once(Records(xslices.Filter(c.Acked("orders"), x.checked)).By(Key))
 			return nil
 		})
-		if (o.key() != "") != x.fails || (len(o.Gaps) > 0) != x.gap {
-			t.Errorf("%s: failures %v, gaps %v", x.name, o.fails, o.Gaps)
+		if (o.Key() != "") != x.fails || (len(o.Gaps) > 0) != x.gap {
+			t.Errorf("%s: failures %v, gaps %v", x.name, o.Fails, o.Gaps)
 		}
 	}
 }
@@ -94,8 +94,8 @@ func TestATombstoneWithASharedIDNeedsALaterEffect(t *testing.T) {
 			rows.AtLeastOnce(c.Acked("orders").By(Key))
 			return nil
 		})
-		if (o.Broken != "") != drops || (o.key() != "") != drops {
-			t.Errorf("drops %t: %v", drops, o.fails)
+		if (o.Broken != "") != drops || (o.Key() != "") != drops {
+			t.Errorf("drops %t: %v", drops, o.Fails)
 		}
 	}
 }
@@ -114,7 +114,7 @@ func TestHasAllOfWaitsForEachTombstone(t *testing.T) {
 		}
 		return nil
 	})
-	if o.key() != "" {
-		t.Error(o.fails)
+	if o.Key() != "" {
+		t.Error(o.Fails)
 	}
 }

@@ -20,33 +20,33 @@ import (
 type totals struct {
 	account    coverage.Account[*failure]
 	claims     []claim // the first one of each name
-	passes     int
+	Passes     int
 	weak       weakPasses
-	complete   int // passes with all rules
-	screening  screening
+	Complete   int // passes with all rules
+	Screening  screening
 	emptyCases int    // passed cases of rapid that had no records
 	firstSeed  uint64 // the seed of the first run that passed
 	occurred   tally
 	hasTargets bool // for the faults of services
 	hasServers bool // a run has used a real server
 	weakAcks   bool
-	unshared   []string       // seen.SkippedShares of the first run that has any
-	incomplete []string       // runs that Go's own runtime could not complete, each with the reason
-	skipped    int            // runs
+	Unshared   []string       // seen.SkippedShares of the first run that has any
+	Incomplete []string       // runs that Go's own runtime could not complete, each with the reason
+	Skipped    int            // runs
 	facts      verdict.Facts  // beside those of the search
 	file       *baseline.List // see mistakes
 	accepted   []string       // the ids of baseline entries, once for each run that needed one
 	offers     baseline.List
-	warnings   []report.Warning
-	warned     []string    // the lines that were printed
+	Warnings   []report.Warning
+	Warned     []string    // the lines that were printed
 	calls      []*caseCall // of gen.Run
 	examined   []string    // the kinds of survivors, once for each examined run, and the subjects of their shortfalls
 	blamed     sync.Map    // see blameVariables
 	references keptReferences
 	shown      overview.Evidence
 	repairs    repairTotals
-	ignored    ignoredInput
-	durability durabilityTotals
+	Ignored    ignoredInput
+	Durability durabilityTotals
 	progress   shrinkProgress
 	tiny       []string // seen.TinyDurations of all runs
 	toldTiny   bool     // a report has named them
@@ -67,34 +67,34 @@ func (w *weakPasses) add(o *outcome) {
 	}
 }
 
-// passed notes a run without a failure.
-func (r *runner) passed(t testing.TB, a attempt, o *outcome) {
+// Passed notes a run without a failure.
+func (r *runner) Passed(t testing.TB, a attempt, o *outcome) {
 	t.Helper()
-	if r.passes == 0 {
-		r.firstSeed = a.plan.Seed
+	if r.Passes == 0 {
+		r.firstSeed = a.Plan.Seed
 	}
-	r.passes++
+	r.Passes++
 	r.weak.add(o)
 	if !o.Screened {
-		r.complete++
+		r.Complete++
 	}
-	r.ignored.addRun(&a.plan, o)
-	r.account.AddStated(ruling(o.Claims, min(len(a.plan.Faults)+len(a.round), 1)))
+	r.Ignored.addRun(&a.Plan, o)
+	r.account.AddStated(ruling(o.Claims, min(len(a.Plan.Faults)+len(a.Round), 1)))
 	for _, x := range o.Claims {
 		xslices.FindOrAdd(&r.claims, x, func(old *claim) bool { return old.Name == x.Name })
 	}
-	r.occurred = append(r.occurred, o.script.tally...)
+	r.occurred = append(r.occurred, o.Script.Tally...)
 	r.hasTargets, r.weakAcks = r.hasTargets || o.Machines > 0, r.weakAcks || len(o.LostWrites) > 0
-	if len(o.outside) > 0 && !r.hasServers {
+	if len(o.Outside) > 0 && !r.hasServers {
 		r.hasServers = true
-		r.leaveOut(t, "real servers", o.realServers())
+		r.leaveOut(t, "real servers", o.RealServers())
 	}
 	for _, gap := range o.Gaps {
 		r.leaveOut(t, gap.Subject, gap.Text)
 	}
-	r.durability.add(o.Durability)
-	if r.unshared == nil {
-		r.unshared = o.SkippedShares
+	r.Durability.add(o.Durability)
+	if r.Unshared == nil {
+		r.Unshared = o.SkippedShares
 	}
 	r.checkSurvivors(t, a, o)
 	r.checkVariables(t, a, o)
@@ -104,7 +104,7 @@ func (r *runner) passed(t testing.TB, a attempt, o *outcome) {
 func (r *runner) warnOfGap(t testing.TB, s verdict.Shortfall) {
 	t.Helper()
 	text := "INCOMPLETE: " + s.Text
-	if !slices.Contains(r.warned, text) {
+	if !slices.Contains(r.Warned, text) {
 		r.showFinding(text, string(baseline.Incomplete), s.Subject, true)
 	}
 	r.printWarning(t, text)
@@ -119,7 +119,7 @@ func (r *runner) leaveOut(t testing.TB, subject, text string) {
 		return
 	}
 	r.facts.Shortfalls = xslices.AppendNew(r.facts.Shortfalls, s)
-	r.offer(baseline.OfShortfall(r.trialName(), s))
+	r.offer(baseline.OfShortfall(r.TrialName(), s))
 	r.warnOfGap(t, s)
 }
 

@@ -17,24 +17,24 @@ const (
 // nameUnsimulated replaces a failure by its cause, if that is outside the simulation. t may be nil if the runs are processes.
 func (r *runner) nameUnsimulated(t testing.TB, a attempt, o *outcome) {
 	switch {
-	case !r.cfg.live || o.key() == unsimulated || o.isWanted(r.cfg):
-	case o.key() == clientLock || o.key() == "":
-	case strings.HasPrefix(o.key(), "panic ") && limitPanic.MatchString(o.fails[0].Text):
-		o.fails = noVerdict(limitPanicText + "\n  " + o.fails[0].Text)
-	case o.blocked.State != "":
+	case !r.Config.Live || o.Key() == unsimulated || o.IsWanted(r.Config):
+	case o.Key() == clientLock || o.Key() == "":
+	case strings.HasPrefix(o.Key(), "panic ") && limitPanic.MatchString(o.Fails[0].Text):
+		o.Fails = noVerdict(limitPanicText + "\n  " + o.Fails[0].Text)
+	case o.Blocked.State != "":
 		r.blameObstacle(o)
 	case o.Broken == "":
 		r.blameVariables(a, o)
 	case o.Shared != "":
-		o.fails = noVerdict(o.Shared + ". " + realProcessText)
-	case len(o.outside) > 0:
-		a.plan.Faults, a.round = nil, nil
+		o.Fails = noVerdict(o.Shared + ". " + realProcessText)
+	case len(o.Outside) > 0:
+		a.Plan.Faults, a.Round = nil, nil
 		calm := r.once(t, a)
-		if calm.key() != "" { // otherwise the data of other runs does no harm
-			o.fails = noVerdict(o.realServers())
+		if calm.Key() != "" { // otherwise the data of other runs does no harm
+			o.Fails = noVerdict(o.RealServers())
 		}
-	case o.Silent && !r.procs.deterministic():
-		o.fails = []failure{{unsimulated, unknown, o.Broken + " was not checked: " + noDiallerText}}
+	case o.Silent && !r.procs.Deterministic():
+		o.Fails = []failure{{Key: unsimulated, At: unknown, Text: o.Broken + " was not checked: " + noDiallerText}}
 	default:
 		r.blameVariables(a, o)
 	}
@@ -53,17 +53,17 @@ var limitPanic = regexp.MustCompile(strings.Join([]string{
 
 // blameObstacle replaces the failure of a run whose virtual time has stopped, if the service may be correct.
 func (r *runner) blameObstacle(o *outcome) {
-	at, _ := r.shorten(o.blocked.frames)
+	at, _ := r.Shorten(o.Blocked.Frames)
 	switch {
-	case r.procs.unbuilt != nil:
-		o.fails = noVerdict(fmt.Sprintf("virtual time has stopped at %s with the standard Go runtime, and the deterministic one cannot be built: %v", at, r.procs.unbuilt))
-	case o.blocked.waitsForGroup() && o.starts > 0:
-		o.fails = noVerdict("it waits for " + outerGroupText + " (" + at + "). Virtual time stops then. " + realProcessText)
-	case o.blocked.waitsForChannel() && o.starts > 0:
-		o.fails = noVerdict("it waits for a channel that was created before the run, such as a package variable (" + at + "). Virtual time stops then. " + realProcessText)
+	case r.procs.Unbuilt != nil:
+		o.Fails = noVerdict(fmt.Sprintf("virtual time has stopped at %s with the standard Go runtime, and the deterministic one cannot be built: %v", at, r.procs.Unbuilt))
+	case o.Blocked.WaitsForGroup() && o.Starts > 0:
+		o.Fails = noVerdict("it waits for " + outerGroupText + " (" + at + "). Virtual time stops then. " + realProcessText)
+	case o.Blocked.WaitsForChannel() && o.Starts > 0:
+		o.Fails = noVerdict("it waits for a channel that was created before the run, such as a package variable (" + at + "). Virtual time stops then. " + realProcessText)
 	}
 }
 
 func noVerdict(why string) []failure {
-	return []failure{{unsimulated, unknown, "NO VERDICT about the service, because " + why}}
+	return []failure{{Key: unsimulated, At: unknown, Text: "NO VERDICT about the service, because " + why}}
 }

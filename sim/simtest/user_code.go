@@ -14,20 +14,20 @@ import (
 
 // userCode tells the code of a test and its services from that of libraries and of Trial.
 type userCode struct {
-	dirs []string // with the source of the test
+	Dirs []string // with the source of the test
 }
 
-// where returns the line of the test that has called Trial. This is the innermost line in the directories of the test, so that
+// Where returns the line of the test that has called Trial. This is the innermost line in the directories of the test, so that
 // assertion libraries are skipped.
-func (c userCode) where() string {
-	frames := xslices.Filter(callers(), func(f frame) bool { return !c.isHarness(f) })
+func (c userCode) Where() string {
+	frames := xslices.Filter(callers(), func(f frame) bool { return !c.IsHarness(f) })
 	if len(frames) == 0 {
 		return ""
 	}
-	return frames[max(slices.IndexFunc(frames, c.isInTest), 0)].at()
+	return frames[max(slices.IndexFunc(frames, c.IsInTest), 0)].At()
 }
 
-func (c userCode) isInTest(f frame) bool { return slices.Contains(c.dirs, path.Dir(f.file)) }
+func (c userCode) IsInTest(f frame) bool { return slices.Contains(c.Dirs, path.Dir(f.File)) }
 
 // ownModules are the modules whose source is the user's: the main module, and those that it replaces by
 // directories.
@@ -48,25 +48,25 @@ var ownModules = func() (own []string) {
 // simulator is the module of this package. Of its packages, only the examples are like the code of users.
 const simulator = "trial"
 
-// owns reports whether a frame is in the test's packages or in the user's modules.
-func (c userCode) owns(f frame) bool {
-	pkg := packagePath(f.fn)
-	if c.isInTest(f) || strings.HasPrefix(pkg, simulator+"/examples/") {
+// Owns reports whether a frame is in the test's packages or in the user's modules.
+func (c userCode) Owns(f frame) bool {
+	pkg := packagePath(f.Fn)
+	if c.IsInTest(f) || strings.HasPrefix(pkg, simulator+"/examples/") {
 		return true
 	}
 	return slices.ContainsFunc(ownModules, func(m string) bool { return pkg == m || strings.HasPrefix(pkg, m+"/") })
 }
 
-// isHarness reports whether a frame belongs to package simtest or to one of its parts, and not to their tests.
-func (c userCode) isHarness(f frame) bool {
-	pkg := packagePath(f.fn)
-	return (pkg == simulator+"/sim/simtest" || strings.HasPrefix(pkg, simulator+"/sim/internal/")) && !strings.HasSuffix(f.file, "_test.go")
+// IsHarness reports whether a frame belongs to package simtest or to one of its parts, and not to their tests.
+func (c userCode) IsHarness(f frame) bool {
+	pkg := packagePath(f.Fn)
+	return (pkg == simulator+"/sim/simtest" || strings.HasPrefix(pkg, simulator+"/sim/internal/")) && !strings.HasSuffix(f.File, "_test.go")
 }
 
-func (c userCode) originOf(name, file string) memory.Origin {
-	f, pkg := frame{fn: name, file: file}, strings.ReplaceAll(packagePath(name), "%2e", ".")
+func (c userCode) OriginOf(name, file string) memory.Origin {
+	f, pkg := frame{Fn: name, File: file}, strings.ReplaceAll(packagePath(name), "%2e", ".")
 	switch host, _, _ := strings.Cut(pkg, "/"); {
-	case c.owns(f) && !c.isHarness(f):
+	case c.Owns(f) && !c.IsHarness(f):
 		return memory.Own
 	case strings.HasPrefix(pkg, simulator+"/"):
 		return memory.Simulator
@@ -79,12 +79,12 @@ func (c userCode) originOf(name, file string) memory.Origin {
 // relevant is the number of lines of a stack in a report.
 const relevant = 4
 
-// shorten returns the position of the innermost frame of the user's code, and the first frames of
+// Shorten returns the position of the innermost frame of the user's code, and the first frames of
 // this code. If there are none, it returns those of the stack itself.
-func (c userCode) shorten(frames []frame) (at string, stack []string) {
-	own := slices.DeleteFunc(slices.Clone(frames), func(f frame) bool { return !c.owns(f) || c.isHarness(f) })
+func (c userCode) Shorten(frames []frame) (at string, stack []string) {
+	own := slices.DeleteFunc(slices.Clone(frames), func(f frame) bool { return !c.Owns(f) || c.IsHarness(f) })
 	if len(own) == 0 {
-		own = slices.DeleteFunc(slices.Clone(frames), func(f frame) bool { return strings.HasPrefix(f.fn, "runtime.") || f.fn == "panic" })
+		own = slices.DeleteFunc(slices.Clone(frames), func(f frame) bool { return strings.HasPrefix(f.Fn, "runtime.") || f.Fn == "panic" })
 	}
 	for _, f := range own[:min(len(own), relevant)] {
 		stack = append(stack, f.String())
@@ -92,25 +92,25 @@ func (c userCode) shorten(frames []frame) (at string, stack []string) {
 	if len(own) == 0 {
 		return "", nil
 	}
-	return own[0].at(), stack
+	return own[0].At(), stack
 }
 
-// callOfUser returns the innermost call in the current stack that the user's code, or else a library, has made into other code.
-func (c userCode) callOfUser() (at, callee string) {
-	frames := xslices.Filter(callers(), func(f frame) bool { return !c.isHarness(f) })
-	i := slices.IndexFunc(frames, c.owns)
+// CallOfUser returns the innermost call in the current stack that the user's code, or else a library, has made into other code.
+func (c userCode) CallOfUser() (at, callee string) {
+	frames := xslices.Filter(callers(), func(f frame) bool { return !c.IsHarness(f) })
+	i := slices.IndexFunc(frames, c.Owns)
 	if i < 1 {
-		i = slices.IndexFunc(frames, func(f frame) bool { return c.originOf(f.fn, f.file) == memory.Library })
+		i = slices.IndexFunc(frames, func(f frame) bool { return c.OriginOf(f.Fn, f.File) == memory.Library })
 	}
 	i = max(i, 1)
-	return frames[i].at(), path.Base(frames[i-1].fn)
+	return frames[i].At(), path.Base(frames[i-1].Fn)
 }
 
-// blame returns the goroutine that causes a failure, if possible one that runs the user's code.
-func (c userCode) blame(all []goroutine, guilty func(goroutine) bool) goroutine {
+// Blame returns the goroutine that causes a failure, if possible one that runs the user's code.
+func (c userCode) Blame(all []goroutine, guilty func(goroutine) bool) goroutine {
 	all = slices.DeleteFunc(all, func(g goroutine) bool { return !guilty(g) })
 	for _, g := range all {
-		if slices.ContainsFunc(g.frames, c.owns) {
+		if slices.ContainsFunc(g.Frames, c.Owns) {
 			return g
 		}
 	}
@@ -120,33 +120,33 @@ func (c userCode) blame(all []goroutine, guilty func(goroutine) bool) goroutine 
 	return all[0]
 }
 
-// stacksBelow tells where a goroutine waits, and those in the user's code that it has started.
-func (c userCode) stacksBelow(main string) (lines []string) {
+// StacksBelow tells where a goroutine waits, and those in the user's code that it has started.
+func (c userCode) StacksBelow(main string) (lines []string) {
 	const mostGoroutines = 12
 	all := allStacks()
 	family := xslices.Filter(all, func(g goroutine) bool { return strconv.Itoa(g.ID) == main })
 	for i := 0; i < len(family) && len(lines) < mostGoroutines; i++ {
 		g := family[i]
 		family = append(family, xslices.Filter(all, func(child goroutine) bool { return child.Parent() == g.ID })...)
-		if i == 0 || slices.ContainsFunc(g.frames, c.owns) {
-			_, stack := c.shorten(g.frames)
+		if i == 0 || slices.ContainsFunc(g.Frames, c.Owns) {
+			_, stack := c.Shorten(g.Frames)
 			lines = xslices.AppendNew(lines, g.Status()+" at "+strings.Join(stack, ", called from "))
 		}
 	}
 	return lines
 }
 
-// likeliest returns a few variables: those of the packages in the stack of a panic, and the user's own, unless there are only others.
-func (c userCode) likeliest(variables []string, stack []frame) []string {
+// Likeliest returns a few variables: those of the packages in the stack of a panic, and the user's own, unless there are only others.
+func (c userCode) Likeliest(variables []string, stack []frame) []string {
 	const most = 4
 	var list []string
 	add := func(fits func(string) bool) {
 		list = append(list, xslices.Filter(variables, func(v string) bool { return fits(v) && !slices.Contains(list, v) })...)
 	}
 	for _, f := range stack {
-		add(func(v string) bool { return packagePath(v) == packagePath(f.fn) })
+		add(func(v string) bool { return packagePath(v) == packagePath(f.Fn) })
 	}
-	add(func(v string) bool { return c.originOf(v, "") == memory.Own })
+	add(func(v string) bool { return c.OriginOf(v, "") == memory.Own })
 	n := min(cmp.Or(len(list), len(variables)), most)
 	return xslices.Map(append(list, variables...)[:n], path.Base)
 }

@@ -18,12 +18,12 @@ import (
 
 var position = regexp.MustCompile(`[^\s/]+\.go:\d+`)
 
-// withoutLines replaces the line numbers in a text by their statements, which outlast an edit. A line without its source stays.
-func (c userCode) withoutLines(text string) string {
+// WithoutLines replaces the line numbers in a text by their statements, which outlast an edit. A line without its source stays.
+func (c userCode) WithoutLines(text string) string {
 	return position.ReplaceAllStringFunc(text, func(at string) string {
 		file, number, _ := strings.Cut(at, ":")
 		n, _ := strconv.Atoi(number)
-		for _, dir := range append(slices.Clip(c.dirs), gotest.FirstDir) {
+		for _, dir := range append(slices.Clip(c.Dirs), gotest.FirstDir) {
 			source, err := os.ReadFile(filepath.Join(dir, file))
 			if lines := strings.Split(string(source), "\n"); err == nil && 0 < n && n <= len(lines) {
 				return file + ": " + baseline.CallAt(lines[n-1:])
@@ -33,9 +33,9 @@ func (c userCode) withoutLines(text string) string {
 	})
 }
 
-// testVariables returns the names of the package variables that the _test.go files declare. Without the source there are none.
-func (c userCode) testVariables() (names []string) {
-	for _, dir := range xslices.Union(c.dirs) {
+// TestVariables returns the names of the package variables that the _test.go files declare. Without the source there are none.
+func (c userCode) TestVariables() (names []string) {
+	for _, dir := range xslices.Union(c.Dirs) {
 		files, _ := filepath.Glob(filepath.Join(dir, "*_test.go"))
 		for _, name := range files {
 			source, _ := os.ReadFile(name)

@@ -85,14 +85,14 @@ func (v violation) check(t *testing.T, o outcome, f *promise.Failure) {
 		says(t, o, "")
 		return
 	case o.Told == nil:
-		t.Fatalf("no guarantee was violated: %v", o.fails)
+		t.Fatalf("no guarantee was violated: %v", o.Fails)
 	case f == nil: // it concerns no single record
 		f = &promise.Failure{Kind: promise.Symptom(o.Told.Kind), Code: o.Told.CauseCode}
 	}
-	text := o.fails[0].Text
+	text := o.Fails[0].Text
 	if isZeroOr(v.kind, f.Kind) && isZeroOr(v.record, f.Record.Place()) && isZeroOr(v.affected, f.Affected) &&
 		(v.cause == "" || matchesGlob(string(v.cause), string(f.Code))) && v.hasEvents(f.Events) && regexp.MustCompile(v.text).MatchString(text) &&
-		strings.Contains(o.printed(0).Text, f.Reason) {
+		strings.Contains(o.Printed(0).Text, f.Reason) {
 		return
 	}
 	events := xslices.Map(f.Events, func(e promise.Event) string { return strings.Join(valuesOf(e), " ") })

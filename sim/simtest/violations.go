@@ -18,7 +18,7 @@ import (
 // violate fails the run with a violated guarantee. place precedes the headline, and code has the lines that explain the program's part.
 func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
 	c.mu.Lock()
-	planned := c.log.script.story.Planned()
+	planned := c.log.Script.Story.Planned()
 	c.mu.Unlock()
 	if len(planned) <= promise.MostNeeded { // the report lists more of them below the timeline
 		f.TellNeeded(planned)
@@ -29,12 +29,12 @@ func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
 	lines := slices.Concat([]string{head}, f.Brief(), c.stalledGoroutines(f))
 	c.mu.Lock()
 	key = keyWith(f.Weakness, key)
-	c.noteBrief(text, brief{strings.Join(lines, "\n  "), f.Faults(), f.Code == causes.Acks1, told, f.Codes(), f.Weakness})
-	if c.log.placeOf(key) == 0 {
+	c.noteBrief(text, brief{Text: strings.Join(lines, "\n  "), Faults: f.Faults(), TellsLoss: f.Code == causes.Acks1, Told: told, Codes: f.Codes(), Weakness: f.Weakness})
+	if c.log.PlaceOf(key) == 0 {
 		c.seen.Told, c.seen.FirstLoss = told, f.FirstLoss()
 	}
 	c.mu.Unlock()
-	c.failed(failure{key, c.now(), text})
+	c.failed(failure{Key: key, At: c.now(), Text: text})
 }
 
 // noteBrief adds the brief of the failure with a text. The caller holds c.mu.
@@ -52,7 +52,7 @@ func (c *Cluster) stalledGoroutines(f *promise.Failure) []string {
 		return nil
 	}
 	machine := cmp.Or(why.Owes, f.Replica)
-	stacks := c.test.stacksBelow(c.mainGoroutine(machine))
+	stacks := c.test.StacksBelow(c.mainGoroutine(machine))
 	if len(stacks) == 0 || !c.stage.Up(machine) {
 		return nil
 	}
@@ -63,9 +63,9 @@ func (c *Cluster) stalledGoroutines(f *promise.Failure) []string {
 func (c *Cluster) tolerates(f *promise.Failure) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	needs := c.log.script.tally.families()
+	needs := c.log.Script.Tally.Families()
 	return len(needs) > 0 && !search.EndsRun(f) &&
-		c.seen.Met.Tolerates(c.attempt.Tolerance.Mistakes, f, c.attempt.Tolerance.entry(search.MistakeOf(f, needs, nil)), 1, c.attempt.Tolerance.Surveys)
+		c.seen.Met.Tolerates(c.attempt.Tolerance.Mistakes, f, c.attempt.Tolerance.Entry(search.MistakeOf(f, needs, nil)), 1, c.attempt.Tolerance.Surveys)
 }
 
 // noteMistake adds the mistake of a failure with a key. The caller holds c.mu.
@@ -80,10 +80,10 @@ func (c *Cluster) noteMistake(key string, e baseline.Entry) {
 
 // noteAssertion adds the mistake of a failed check. Its place has all callers in the test, because checks may share a helper.
 func (c *Cluster) noteAssertion(key string) {
-	places := xslices.Union([]string{key}, xslices.Map(xslices.Filter(callers(), c.test.isInTest), frame.at))
+	places := xslices.Union([]string{key}, xslices.Map(xslices.Filter(callers(), c.test.IsInTest), frame.At))
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.noteMistake(key, ownMistake(strings.Join(places, ", called from "), c.log.script.tally))
+	c.noteMistake(key, ownMistake(strings.Join(places, ", called from "), c.log.Script.Tally))
 }
 
 // measureStandstill notes how long the records of a promise have stood still under faults. The process of a live run does not know
@@ -93,7 +93,7 @@ func (c *Cluster) measureStandstill(b *promise.Check) {
 		return
 	}
 	c.mu.Lock()
-	struck := c.log.script.story
+	struck := c.log.Script.Story
 	c.mu.Unlock()
 	if len(struck) == 0 {
 		return

@@ -11,24 +11,24 @@ import (
 // tellWanted ends the test with the failure that it expects. If random faults have caused that, it is shrunk and stored, so that
 // the test no longer depends on its seeds.
 func (x *executor) tellWanted(judged *search.Outcome) {
-	t, in, o := x.t, ranOf(judged).in, &ranOf(judged).outcome
+	t, in, o := x.t, ranOf(judged).In, &ranOf(judged).outcome
 	t.Helper()
 	x.found = true
 	x.showRun(in, o, overview.Known)
-	isRandom := len(in.plan.Faults) > 0 && len(in.round) == 0 && x.cfg.Plan == nil && x.cfg.Engine == nil && x.cfg.scenarios == nil
+	isRandom := len(in.Plan.Faults) > 0 && len(in.Round) == 0 && x.Config.Plan == nil && x.Config.Engine == nil && x.Config.Scenarios == nil
 	if isRandom && judged.Result == search.Fail && x.isStorable(in, o) {
 		small := in
-		if again, _ := x.shrinkFirst(&small, judged, x.repeatWhole); again != nil && again.isWanted(x.cfg) {
+		if again, _ := x.shrinkFirst(&small, judged, x.RepeatWhole); again != nil && again.IsWanted(x.Config) {
 			in, o = small, again
 		}
-		if len(in.plan.Faults) > 0 {
+		if len(in.Plan.Faults) > 0 {
 			in.stored = x.store(t, in.attempt, o)
 		}
 	}
-	if o.key() == losslessKey && !x.cfg.live && testing.Verbose() { // only a recorded run has a story
-		o.story = x.traced(t, in.attempt, artifacts{Story: true}).story
+	if o.Key() == losslessKey && !x.Config.Live && testing.Verbose() { // only a recorded run has a story
+		o.Story = x.Traced(t, in.attempt, artifacts{Story: true}).Story
 	}
-	text := "the wanted failure: " + x.describe(in.attempt, o, o, shrinking{})
+	text := "the wanted failure: " + x.Describe(in.attempt, o, o, shrinking{})
 	if in.stored != "" {
 		text += "kept:   " + in.stored + " is a regression case; commit it with the test\n"
 	}

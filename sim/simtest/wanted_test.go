@@ -12,8 +12,8 @@ import (
 func expectations(t *testing.T, o *outcome, wanted, others []Config) {
 	t.Helper()
 	for i, cfg := range append(wanted, others...) {
-		if want := i < len(wanted); o.isWanted(cfg.internal()) != want {
-			t.Errorf("code %q, text %q: want %t for %v", cfg.WantCode, cfg.WantFailure, want, o.fails)
+		if want := i < len(wanted); o.IsWanted(cfg.internal()) != want {
+			t.Errorf("code %q, text %q: want %t for %v", cfg.WantCode, cfg.WantFailure, want, o.Fails)
 		}
 	}
 }
@@ -29,7 +29,7 @@ func TestALossIsExpectedByItsCodeOrItsText(t *testing.T) {
 		[]Config{{WantCode: "lost"}, {WantCode: "acks-1"}, {WantFailure: "record is lost"}, {WantFailure: "unsafe: acks=1"},
 			{WantCode: "lost", WantFailure: "acks=1"}},
 		[]Config{{}, {WantFailure: "records are lost"}, {WantCode: "repeated"}, {WantCode: "acks"}, {WantCode: "lost", WantFailure: "acks=0"}, {WantCode: "acks-0", WantFailure: "acks=1"}})
-	if line := o.codeLine(); !strings.Contains(line, " lost, acks-1 ") {
+	if line := o.CodeLine(); !strings.Contains(line, " lost, acks-1 ") {
 		t.Errorf("the report has %q", line)
 	}
 }
@@ -68,11 +68,11 @@ func TestWantFailureMatchesOnlyWhatTheReportPrints(t *testing.T) {
 
 	// The HTML report has more lines than go test prints.
 	const hidden = "an event that only the HTML report has"
-	whole := o.fails[0].Text + "\n  " + hidden
-	o.Briefs[whole], o.fails[0].Text = o.Briefs[o.fails[0].Text], whole
-	report := r.describe(a, &o, &o, shrinking{})
+	whole := o.Fails[0].Text + "\n  " + hidden
+	o.Briefs[whole], o.Fails[0].Text = o.Briefs[o.Fails[0].Text], whole
+	report := r.Describe(a, &o, &o, shrinking{})
 	for line := range strings.SplitSeq(whole, "\n") {
-		if line = strings.TrimSpace(line); o.isWanted(Config{WantFailure: line}.internal()) && !strings.Contains(report, line) {
+		if line = strings.TrimSpace(line); o.IsWanted(Config{WantFailure: line}.internal()) && !strings.Contains(report, line) {
 			t.Errorf("%q matches, but the report is:\n%s", line, report)
 		}
 	}

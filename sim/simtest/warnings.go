@@ -23,11 +23,11 @@ func (x *executor) warningOfFailure(judged *search.Outcome) report.Warning {
 	run, e := ranOf(judged), judged.Mistake
 	cause := report.Cause{Code: string(e.Kind), Service: e.Service, Subject: e.Subject, Proven: string(e.Cause), Known: e.Known}
 	if run.Broken == "" { // a panic or a failed check, which its key locates
-		cause.Raised = run.key()
+		cause.Raised = run.Key()
 	}
 	var harm promise.Harm
 	_ = harm.UnmarshalText([]byte(e.Harm)) // it accepts any name
-	w := x.warningOf(run.in, &run.outcome, cause, harm)
+	w := x.warningOf(run.In, &run.outcome, cause, harm)
 	if s := judged.Situation; s != nil {
 		w.Hint = fmt.Sprintf("Config.Situations = %q makes this a failure", s.Family)
 	}
@@ -37,7 +37,7 @@ func (x *executor) warningOfFailure(judged *search.Outcome) report.Warning {
 // warningOf returns the first failure of a run as a warning.
 func (r *runner) warningOf(in input, o *outcome, cause report.Cause, harm promise.Harm) report.Warning {
 	w := report.Warning{Cause: cause, Harm: int(harm), Scenario: in.name, Replay: r.replayLine(in)}
-	w.Headline, w.Details = promise.Lines(strings.TrimPrefix(service.Title(in.name)+": "+o.printed(0).Text, ": "))
+	w.Headline, w.Details = promise.Lines(strings.TrimPrefix(service.Title(in.name)+": "+o.Printed(0).Text, ": "))
 	if isAboutKafka(w) {
 		w.Headline = "a finding about Kafka, not about your service: " + w.Headline
 	} else if w.Known != "" {
@@ -54,16 +54,16 @@ func (r *runner) warnOfPassed(t testing.TB, in input, x exits.Warning) {
 	t.Helper()
 	x.Scenario, x.Replay = in.name, r.replayLine(in)
 	w := search.WarningOf(x)
-	r.warnings, r.shown.Stories = append(r.warnings, w), append(r.shown.Stories, overview.StoryOfWarning(w))
+	r.Warnings, r.shown.Stories = append(r.Warnings, w), append(r.shown.Stories, overview.StoryOfWarning(w))
 	if testing.Verbose() {
 		t.Log(escape.Text(w.Lines("").String()))
 	}
 }
 
-// printWarnings prints one warning for each cause.
-func (r *runner) printWarnings(t testing.TB) {
+// PrintWarnings prints one warning for each cause.
+func (r *runner) PrintWarnings(t testing.TB) {
 	t.Helper()
-	for _, group := range report.GroupsOf(r.warnings) {
+	for _, group := range report.GroupsOf(r.Warnings) {
 		if w := group.Summary(); testing.Verbose() { // the details are beside its run
 			r.printWarning(t, w.Headline)
 		} else {
@@ -77,13 +77,13 @@ var causeOrPlace = regexp.MustCompile(`^cause: |^ +\w+ at \S+:\d+`)
 // printWarning prints a line once. Without -v, go test drops the log of a test that passes.
 func (r *runner) printWarning(t testing.TB, text string) {
 	t.Helper()
-	if slices.Contains(r.warned, text) {
+	if slices.Contains(r.Warned, text) {
 		return
 	}
-	r.warned = append(r.warned, text)
+	r.Warned = append(r.Warned, text)
 	if testing.Verbose() {
 		t.Log("warning: " + escape.Text(text))
 	} else {
-		fmt.Fprintf(os.Stderr, "warning: %s: %s\n", r.name, escape.Text(text))
+		fmt.Fprintf(os.Stderr, "warning: %s: %s\n", r.Name, escape.Text(text))
 	}
 }

@@ -23,17 +23,17 @@ func TestWarningsWithOneCauseShareALine(t *testing.T) {
 		{Kind: exits.Standstill},
 	} {
 		repair.Headline = fmt.Sprint(i)
-		r.warnings = append(r.warnings, search.WarningOf(repair))
+		r.Warnings = append(r.Warnings, search.WarningOf(repair))
 	}
-	r.warnings = append(r.warnings, report.Warning{Headline: "4", Harm: int(promise.SilentLoss)})
-	got := xslices.Map(report.GroupsOf(r.warnings), func(group report.Group) string {
+	r.Warnings = append(r.Warnings, report.Warning{Headline: "4", Harm: int(promise.SilentLoss)})
+	got := xslices.Map(report.GroupsOf(r.Warnings), func(group report.Group) string {
 		return strings.Join(xslices.Map(group, func(w report.Warning) string { return w.Headline }), " ")
 	})
 	if want := []string{"4", "3", "0 2", "1"}; !slices.Equal(got, want) {
 		t.Errorf("groups %q, want %q", got, want)
 	}
-	if r.printWarnings(t); len(r.warned) != 4 {
-		t.Errorf("lines: %q", r.warned)
+	if r.PrintWarnings(t); len(r.Warned) != 4 {
+		t.Errorf("lines: %q", r.Warned)
 	}
 }
 
@@ -57,10 +57,10 @@ func TestAReportShowsEachFaultOnce(t *testing.T) {
 		rows.AtLeastOnce(c.Acked("orders"))
 		return nil
 	})
-	if o.key() == "" {
+	if o.Key() == "" {
 		t.Fatal("no record was lost")
 	}
-	text := r.describe(a, &o, &o, shrinking{})
+	text := r.Describe(a, &o, &o, shrinking{})
 	if strings.Count(text, "app-1 is killed") != 1 || strings.Count(text, "n2 is frozen") != 1 {
 		t.Error(text)
 	}

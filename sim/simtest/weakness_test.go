@@ -217,7 +217,7 @@ func TestOnlyFailuresInsideTheRangeOfAWeaknessNameIt(t *testing.T) {
 				x.play(l)
 				return nil
 			})
-			got := xslices.Map(o.fails, func(f failure) string {
+			got := xslices.Map(o.Fails, func(f failure) string {
 				b := o.Briefs[f.Text]
 				symptom := ""
 				if b.Told != nil {
@@ -234,7 +234,7 @@ func TestOnlyFailuresInsideTheRangeOfAWeaknessNameIt(t *testing.T) {
 			if len(got) == 0 {
 				t.Fatal("no check has failed")
 			}
-			report := r.describe(a, &o, &o, shrinking{})
+			report := r.Describe(a, &o, &o, shrinking{})
 			if strings.Join(got, " ") != x.want || !strings.Contains(report, string(weakness.MissingMarker)) || !slices.Contains(o.Weaknesses, weakness.MissingMarker) {
 				t.Errorf("got %q, want %q:\n%s", got, x.want, report)
 			}
@@ -253,8 +253,8 @@ func TestLosslessFailsIfACommittedTransactionIsWithheld(t *testing.T) {
 			l.end(l.out.Commit, "bills")
 			return nil
 		})
-		if o.key() != losslessKey || o.result.Lost != 1 || strings.Contains(o.fails[0].Text, permittedLoss) {
-			t.Errorf("faults %v: %d lost, %v", faults, o.result.Lost, o.fails)
+		if o.Key() != losslessKey || o.Result.Lost != 1 || strings.Contains(o.Fails[0].Text, permittedLoss) {
+			t.Errorf("faults %v: %d lost, %v", faults, o.Result.Lost, o.Fails)
 		}
 	}
 }
@@ -300,9 +300,9 @@ func TestARemovedELRMemberUnderRandomFaultsIsAFinding(t *testing.T) {
 		at(time.Minute)
 		c.Calm()
 	})
-	in := r.inputOf(1)
-	must(t, in.applyShrunk("10s power n2 for 30s; 10s stop n4 for 30s; 35s power n1 for 1s"))
-	if o := r.repeatWhole(in.attempt); !r.isFinding(in.attempt, &o, r.repeatWhole) {
-		t.Errorf("failures: %v, weaknesses: %v", o.fails, o.Weaknesses)
+	in := r.InputOf(1)
+	must(t, in.ApplyShrunk("10s power n2 for 30s; 10s stop n4 for 30s; 35s power n1 for 1s"))
+	if o := r.RepeatWhole(in.attempt); !r.IsFinding(in.attempt, &o, r.RepeatWhole) {
+		t.Errorf("failures: %v, weaknesses: %v", o.Fails, o.Weaknesses)
 	}
 }

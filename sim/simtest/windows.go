@@ -14,11 +14,11 @@ import (
 // beginRound schedules the round of an attempt. Its sudden kills have an injector of their own, because a run with random faults must
 // stay the same up to them.
 func (c *Cluster) beginRound(a attempt) {
-	if round := a.round.Announced(); len(round) > 0 {
+	if round := a.Round.Announced(); len(round) > 0 {
 		c.beginSituation(round)
 	}
 	c.sudden.c, c.sudden.Stage, c.sudden.Host, c.saw.Aim = c, c.stage, &c.sudden, a.Window
-	if kills := xslices.Filter(a.round, service.IsSudden); len(kills) > 0 {
+	if kills := xslices.Filter(a.Round, service.IsSudden); len(kills) > 0 {
 		c.sudden.replicas.Tap = c.saw.Tap
 		c.stage.OnFault(c.sudden.StruckSuddenly)
 		c.sudden.Schedule(0, kills)
@@ -57,7 +57,7 @@ func (c *Cluster) noteWindows(b sequence.Comparison) {
 	if c.live == nil { // the tap does not see simulated clients
 		return
 	}
-	e := promise.Exposure{MayHold: c.cfg.Faults.kind() != service.Crashes, At: func(machine string, at time.Duration) (time.Duration, bool) {
+	e := promise.Exposure{MayHold: c.cfg.Faults.Kind() != service.Crashes, At: func(machine string, at time.Duration) (time.Duration, bool) {
 		since, ok := c.sudden.Exposed(at)
 		return since, ok && slices.Contains(b.Machines, machine)
 	}}
