@@ -19,6 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"trial/client"
+	"trial/sim/internal/testrun"
 )
 
 var secured = Config{
@@ -152,7 +153,7 @@ func TestAFailureNamesDeniedClients(t *testing.T) {
 		c.Await(p.Settled())
 		return s.Err()
 	})
-	var fromChild outcome
+	var fromChild testrun.Outcome
 	fromChild.Finish(o.Summary())
 	if got := fromChild.Access(); got != "access: shop got SASL_AUTHENTICATION_FAILED\n" {
 		t.Errorf("the report has %q", got)

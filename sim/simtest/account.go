@@ -7,13 +7,14 @@ import (
 	"trial/internal/service/coverage"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/internal/testrun"
 )
 
 // book notes a claim. A loop can make one several times; then it holds if it has held once.
-func (c *Cluster) book(x claim) {
+func (c *Cluster) book(x testrun.Claim) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	old := xslices.FindOrAdd(&c.seen.Claims, x, func(old *claim) bool { return old.Name == x.Name })
+	old := xslices.FindOrAdd(&c.seen.Claims, x, func(old *testrun.Claim) bool { return old.Name == x.Name })
 	if !old.Status.Held() {
 		*old = x
 	}
@@ -22,13 +23,13 @@ func (c *Cluster) book(x claim) {
 func (c *Cluster) isBooked(name string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return slices.ContainsFunc(c.seen.Claims, func(x claim) bool { return x.Name == coverage.Name(name) })
+	return slices.ContainsFunc(c.seen.Claims, func(x testrun.Claim) bool { return x.Name == coverage.Name(name) })
 }
 
 // bookTraffic notes whether the run has had any record.
 func (c *Cluster) bookTraffic(has bool, lack string) {
 	if !c.cfg.Idle {
-		c.book(claimOf(ofTraffic, "the test", has, lack+", so the run tests nothing: "+c.nothingWritten()))
+		c.book(testrun.ClaimOf(testrun.OfTraffic, "the test", has, lack+", so the run tests nothing: "+c.nothingWritten()))
 	}
 }
 
@@ -51,9 +52,9 @@ func (c *Cluster) bookPromise(b *promise.Check, excused promise.Records) {
 		withoutIDs := fmt.Sprintf("%q had nothing to check, because the ids of its records are empty, as that of %v; "+
 			"correct the Field, Header or Key in Acked(...).By(...)", name, b.Records[0])
 		x := coverage.Comparison{Check: b, Excused: excused, WithoutIDs: withoutIDs}.Round()
-		c.book(claim{Kind: ofPromise, Name: coverage.Name(name), Status: x.Status, Why: x.Why + remedies[x.Why], Records: x.Records})
+		c.book(testrun.Claim{Kind: testrun.OfPromise, Name: coverage.Name(name), Status: x.Status, Why: x.Why + remedies[x.Why], Records: x.Records})
 	} else if !c.cfg.Idle {
 		why := b.Title + " checked nothing, because no record was acknowledged. If that is expected, set Config.Idle"
-		c.book(claimOf(ofPromise, name, false, why+b.Explain(c.saw, nil).Details()))
+		c.book(testrun.ClaimOf(testrun.OfPromise, name, false, why+b.Explain(c.saw, nil).Details()))
 	}
 }

@@ -10,27 +10,24 @@ import (
 	"trial/internal/service"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/aiming"
+	"trial/sim/internal/testconfig"
 )
 
-// A random fault seldom falls between two particular steps of a service, such as the transaction that checks for a duplicate and
-// the one that posts, and the seed's other faults then often hide its effect. So each seed of Run pays for repeats with few faults.
-// A repeat adds one aimed fault to an earlier run, and is the same up to that fault. It may show new steps, such as recovery code,
-// at which a later repeat aims a second fault. aimer.go chooses among the aims.
-
 // aims returns those of a run that has ended.
-func (c *Cluster) aims() (list []aim) {
+func (c *Cluster) aims() (list []aiming.Aim) {
 	if c.steps == nil {
 		return nil
 	}
 	choices := c.cfg.Choices(new(c.stage.Plan()))
 	for _, g := range c.steps.Gaps {
-		visits := xslices.Filter(g.Sample, func(v visit) bool { return c.mayStrikeAt(c.clientFaults.origin.Add(clock.Duration(v.At))) })
+		visits := xslices.Filter(g.Sample, func(v aiming.Visit) bool { return c.mayStrikeAt(c.clientFaults.origin.Add(clock.Duration(v.At))) })
 		if len(visits) == 0 {
 			continue
 		}
 		for _, f := range choices.At(g.Moment, c.beyondSession(visits[0].Machine)) {
 			if f.Action != faults.Reset || c.db.callsOf([]string{visits[0].Machine}) > 0 {
-				list = append(list, aimAt(g.gap, f, visits))
+				list = append(list, aiming.At(g.Gap, f, visits))
 			}
 		}
 	}
@@ -50,7 +47,7 @@ const longPartition = 75 * clock.Second
 
 // partitions cut each broker off from the others for so long that clients move on to its successor, while it still answers as a
 // leader and coordinator. Either all clients reach both sides, or one instance stays with that broker and the others leave it.
-func (c *Cluster) partitions() (list []aim) {
+func (c *Cluster) partitions() (list []aiming.Aim) {
 	var sends []clock.Instant
 	for _, p := range c.producers {
 		for _, share := range []int{32, 16, 8, 4} {
@@ -62,18 +59,18 @@ func (c *Cluster) partitions() (list []aim) {
 	if len(sends) == 0 || !c.cfg.Allows(service.Brokers) || len(c.brokers) < 3 || c.cfg.Engine != nil {
 		return nil
 	}
-	clients := xslices.Filter(run.Clients(c.stage), func(name string) bool { return name != adminName && mayBeInstance(name) })
-	victims := xslices.Filter(run.Machines(c.stage), mayBeInstance)
+	clients := xslices.Filter(run.Clients(c.stage), func(name string) bool { return name != adminName && testconfig.MayBeInstance(name) })
+	victims := xslices.Filter(run.Machines(c.stage), testconfig.MayBeInstance)
 	maySplit := len(victims) > 0 && c.clientFaults.begun && c.cfg.Faults.HitsServices()
 	for _, broker := range c.brokers {
 		cut := func(s *engine.Stream) faults.Schedule {
 			return faults.Schedule{{At: sends[s.Pick(len(sends))], Action: faults.Cut, Left: []faults.Target{{Node: broker}}, Right: []faults.Target{{Node: faults.Rest}}, For: longPartition}}
 		}
 		if !maySplit {
-			list = append(list, otherAim("cut "+broker, 1, cut))
+			list = append(list, aiming.Other("cut "+broker, 1, cut))
 			continue
 		}
-		list = append(list, otherAim("cut "+broker, 2, cut), otherAim("split "+broker, 1, func(s *engine.Stream) faults.Schedule {
+		list = append(list, aiming.Other("cut "+broker, 2, cut), aiming.Other("split "+broker, 1, func(s *engine.Stream) faults.Schedule {
 			const mostNamed = 8 // the other clients reach both sides
 			f, victim := cut(s)[0], victims[s.Pick(len(victims))]
 			others := xslices.Filter(clients, func(name string) bool { return name != victim })

@@ -9,6 +9,7 @@ import (
 
 	"trial/client"
 	"trial/internal/testkit/sweep"
+	"trial/sim/internal/testrun"
 )
 
 type partitionsByMember = map[string][]client.TopicPartition
@@ -77,7 +78,7 @@ func TestTheStoryBlamesTheAssignorOfAService(t *testing.T) {
 		c.RunFor(time.Minute)
 		return nil
 	})
-	if o := r.Traced(t, a, artifacts{Story: true}); !regexp.MustCompile(`fix: .*assignor`).MatchString(o.Story) {
+	if o := r.Traced(t, a, testrun.Artifacts{Story: true}); !regexp.MustCompile(`fix: .*assignor`).MatchString(o.Story) {
 		t.Errorf("%v\n%s", o.Fails, o.Story)
 	}
 }

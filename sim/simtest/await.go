@@ -11,6 +11,7 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/testconfig"
 )
 
 // Condition is something that [Cluster.Await] can wait for. Creating a condition doesn't wait.
@@ -86,7 +87,7 @@ func (c *Cluster) Await(conds ...Condition) {
 }
 
 func (c *Cluster) limitForGroups() time.Duration {
-	return cmp.Or(c.ownLimit(), groupLimit+c.limit()-defaultLimit)
+	return cmp.Or(c.ownLimit(), groupLimit+c.limit()-testconfig.DefaultLimit)
 }
 
 // groupLimit is the default limit for conditions of consumer groups. If a coordinator loses its power, a Java

@@ -7,19 +7,20 @@ import (
 	"trial/engine/kafka/weakness"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/internal/testrun"
 )
 
 // stalledBy ends the function after a wait that a weakness has kept from ending.
 func (c *Cluster) stalledBy(w *promise.Weakness, headline string) {
 	where := c.where()
-	key, text := keyWith(w, where), where+": "+headline+" ["+w.Name()+"]"+promise.Labelled("cause", w.Cause())+promise.Labelled("fix", w.Helps())
+	key, text := testrun.KeyWith(w, where), where+": "+headline+" ["+w.Name()+"]"+promise.Labelled("cause", w.Cause())+promise.Labelled("fix", w.Helps())
 	c.mu.Lock()
-	e := ownMistake(where, c.log.Script.Tally)
+	e := testrun.OwnMistake(where, c.log.Script.Tally)
 	e.Known = string(w.Kind)
 	c.noteMistake(key, e)
-	c.noteBrief(text, brief{Codes: []string{e.Known}, Weakness: w})
+	c.noteBrief(text, testrun.Brief{Codes: []string{e.Known}, Weakness: w})
 	c.mu.Unlock()
-	c.failed(failure{Key: key, At: c.now(), Text: text})
+	c.failed(testrun.Failure{Key: key, At: c.now(), Text: text})
 	c.stop()
 }
 

@@ -11,6 +11,8 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
 	"trial/internal/xslices"
+	"trial/sim/internal/sharedmem"
+	"trial/sim/internal/testrun"
 )
 
 // broke is called before a broken promise is reported with a key. It looks for a cause outside the code of the service.
@@ -36,7 +38,7 @@ func (c *Cluster) brokeAt(at time.Duration, key, title string, f *promise.Failur
 	} else {
 		coverage.NameBug(f, c.saw.Tap, at, replicas)
 	}
-	key = keyWith(f.Weakness, key)
+	key = testrun.KeyWith(f.Weakness, key)
 	c.noteMistake(key, search.MistakeOf(f, c.log.Script.Tally.Families(), p))
 	if c.log.PlaceOf(key) == 0 {
 		c.seen.Broken = title
@@ -44,7 +46,7 @@ func (c *Cluster) brokeAt(at time.Duration, key, title string, f *promise.Failur
 		hasEnded := slices.ContainsFunc(replicas, func(r known.Replica) bool { return r.Started > 0 })
 		c.seen.StandsStill = f.Weakness == nil && (f.MissingToTheEnd() || f.Kind == promise.Stopped)
 		if c.live != nil && hasEnded && c.seen.StandsStill {
-			c.seen.Shared = sharedMemory()
+			c.seen.Shared = sharedmem.Obstacle()
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/testconfig"
 )
 
 // clientFaults are the faults of "service K" in a plan of Run. Their times count from the start of the first service, and they
@@ -47,7 +48,7 @@ func (c *Cluster) beginClientFaults() {
 func (c *Cluster) scheduleClientFaults(list faults.Schedule) {
 	for _, f := range list {
 		at, wait := c.clientFaults.origin.Add(clock.Duration(f.At)), untilCalm
-		if _, isDrawn := numberOf(f.Left[0]); isDrawn && c.cfg.FixedPhase {
+		if _, isDrawn := testconfig.NumberOf(f.Left[0]); isDrawn && c.cfg.FixedPhase {
 			wait = c.cfg.FaultPhase() - clock.Duration(at)
 		}
 		if wait <= 0 {

@@ -16,6 +16,10 @@ import (
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
+	"trial/sim/internal/aiming"
+	"trial/sim/internal/sharedmem"
+	"trial/sim/internal/testconfig"
+	"trial/sim/internal/testrun"
 )
 
 // Cluster is the simulated cluster for one run. In [Run], use it only from the test function and its services, never
@@ -25,9 +29,9 @@ import (
 // Cluster implements the testing.T methods that assertion libraries need, so require.Equal(c, want, got) works. Unlike
 // failures reported to the testing.T, these can be added to the baseline.
 type Cluster struct {
-	test       *test
-	cfg        config // of the test, with the limits of this run
-	attempt    attempt
+	test       *testrun.Test
+	cfg        testconfig.Config // of the test, with the limits of this run
+	attempt    testrun.Attempt
 	stage      *cluster.Stage
 	live       *live // nil in a run of Run
 	rng        *rand.Rand
@@ -57,7 +61,7 @@ type Cluster struct {
 	waiting map[string]string
 
 	db    database
-	probe *probe // nil unless the run examines shared memory
+	probe *sharedmem.Probe // nil unless the run examines shared memory
 
 	// Only for Live.
 	noDeadline    bool // see service.Round.LiftsDeadline
@@ -79,13 +83,13 @@ type Cluster struct {
 	clientFaults  clientFaults
 	replicas      map[string]*replica
 	commits       []commitCall
-	steps         *stepLog // nil unless the run records them
-	stoppedFaults bool     // Calm has done so
+	steps         *aiming.Steps // nil unless the run records them
+	stoppedFaults bool          // Calm has done so
 
 	mu   sync.Mutex // guards the fields below
-	log  journal
-	seen seen
-	sink func(note)
+	log  testrun.Journal
+	seen testrun.Seen
+	sink func(testrun.Note)
 
 	disturbed time.Duration // see disturb; 0 before
 	changed   time.Duration // the latest such call
@@ -258,8 +262,8 @@ func (c *Cluster) Stage() *cluster.Stage { return c.stage }
 // CreateTopic creates a topic and waits for the result.
 func (c *Cluster) CreateTopic(t Topic) error {
 	c.call("CreateTopic %s", t.Name)
-	c.noteSettings(settings(t.Set)...)
-	return c.ask(func(a *scripted.Admin) *scripted.Asked { return a.CreateTopic(c.cfg.TopicOf(topicConfig(t))) })
+	c.noteSettings(testconfig.Settings(t.Set)...)
+	return c.ask(func(a *scripted.Admin) *scripted.Asked { return a.CreateTopic(c.cfg.TopicOf(testconfig.Topic(t))) })
 }
 
 // DeleteTopic deletes a topic and waits for the result.
@@ -272,7 +276,7 @@ func (c *Cluster) DeleteTopic(name string) error {
 // the result.
 func (c *Cluster) CreatePartitions(topic string, count int) error {
 	c.call("CreatePartitions %s %d", topic, count)
-	return c.ask(func(a *scripted.Admin) *scripted.Asked { return a.CreatePartitions(topic, clamp32(count)) })
+	return c.ask(func(a *scripted.Admin) *scripted.Asked { return a.CreatePartitions(topic, testconfig.Clamp32(count)) })
 }
 
 // Reassign starts to move a partition to other brokers, the preferred leader first. Their number is its new replication factor. As
@@ -300,7 +304,7 @@ func (c *Cluster) reassign(topic string, partition int, brokers []string) error 
 		c.misuse("partition %d of %s can't exist", partition, topic)
 	}
 	return c.ask(func(a *scripted.Admin) *scripted.Asked {
-		return scripted.Reassign(a, topic, clamp32(partition), brokers)
+		return scripted.Reassign(a, topic, testconfig.Clamp32(partition), brokers)
 	})
 }
 
@@ -326,8 +330,10 @@ func (c *Cluster) SetGroupConfig(group, key, value string) error {
 func (c *Cluster) configureGroups() {
 	const attempts = 5
 	for _, g := range c.cfg.Groups {
-		c.noteSettings(settings(g.Set)...)
-		set := func(a *scripted.Admin) *scripted.Asked { return a.SetGroupConfigs(g.Name, settings(g.Set)...) }
+		c.noteSettings(testconfig.Settings(g.Set)...)
+		set := func(a *scripted.Admin) *scripted.Asked {
+			return a.SetGroupConfigs(g.Name, testconfig.Settings(g.Set)...)
+		}
 		err := c.ask(set)
 		for n := 1; err != nil && n < attempts; n++ {
 			c.judge(c.runFor(10 * time.Second))

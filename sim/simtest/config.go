@@ -7,6 +7,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
+	"trial/sim/internal/testconfig"
 )
 
 // Config describes a test's cluster, faults and seeds. Only Topics is required.
@@ -135,12 +136,12 @@ const (
 )
 
 // internal returns the config as the packages in sim/internal have it, without its defaults.
-func (c Config) internal() config {
-	return config{
+func (c Config) internal() testconfig.Config {
+	return testconfig.Config{
 		Brokers: c.Brokers, Racks: c.Racks, Set: c.Set, RandomConfigs: c.RandomConfigs, Engine: c.Engine, Mutant: c.Mutant, Plan: c.Plan,
-		Topics: xslices.Map(c.Topics, func(t Topic) topicConfig { return topicConfig(t) }),
-		Groups: xslices.Map(c.Groups, func(g Group) groupSettings { return groupSettings(g) }),
-		Users:  c.Users, ACLs: c.ACLs, Quotas: c.Quotas, Faults: faultSet(c.Faults), FaultsFor: c.FaultsFor, Situations: c.Situations,
+		Topics: xslices.Map(c.Topics, func(t Topic) testconfig.Topic { return testconfig.Topic(t) }),
+		Groups: xslices.Map(c.Groups, func(g Group) testconfig.Group { return testconfig.Group(g) }),
+		Users:  c.Users, ACLs: c.ACLs, Quotas: c.Quotas, Faults: testconfig.Faults(c.Faults), FaultsFor: c.FaultsFor, Situations: c.Situations,
 		Strict: c.Strict, KeepGoing: c.KeepGoing, Lossless: c.Lossless, Idle: c.Idle, AllowCrashLoops: c.AllowCrashLoops,
 		RandomSeeds: c.RandomSeeds, Seeds: c.Seeds, SeedsFor: c.SeedsFor, Parallel: c.Parallel, WantCode: c.WantCode, WantFailure: c.WantFailure,
 		ShrinkRuns: c.ShrinkRuns, ShrinkTime: c.ShrinkTime, Limit: c.Limit, Patience: c.Patience,

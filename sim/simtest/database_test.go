@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"trial/internal/service/exits"
+	"trial/sim/internal/driver"
 )
 
 // ledgerTest stores orders. store gets a function that runs one transaction.
@@ -155,8 +156,8 @@ func TestAKeptFailureIsAimedAtALaterCall(t *testing.T) {
 	says(t, r.Repeat(a, ""), "was lost")
 	r.Function = steppedFunction(ledgerTest("", keyFirst(2)))
 	says(t, r.Repeat(a, ""), "")
-	loses := func(in input) bool { return r.Repeat(in.attempt, "").Broken != "" }
-	if !slices.ContainsFunc(r.AimAgain(input{attempt: a}, &ran{}), loses) {
+	loses := func(in driver.Input) bool { return r.Repeat(in.Attempt, "").Broken != "" }
+	if !slices.ContainsFunc(r.AimAgain(driver.Input{Attempt: a}, &driver.Ran{}), loses) {
 		t.Error("no variant shows the mistake")
 	}
 }

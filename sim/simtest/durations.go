@@ -4,6 +4,7 @@ import (
 	"reflect"
 
 	"trial/internal/xslices"
+	"trial/sim/internal/testconfig"
 )
 
 // Kafka's configs count milliseconds and Go's durations count nanoseconds, so MaxPollInterval = 300000 compiles and
@@ -17,7 +18,7 @@ func watchDurations[T any](c *Cluster, options []func(*T)) []func(*T) {
 		for _, change := range options {
 			change(cfg)
 		}
-		found := tinyDurations("", reflect.ValueOf(*cfg), reflect.ValueOf(usual))
+		found := testconfig.TinyDurations("", reflect.ValueOf(*cfg), reflect.ValueOf(usual))
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.seen.TinyDurations = xslices.Union(c.seen.TinyDurations, found)

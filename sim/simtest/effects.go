@@ -13,6 +13,7 @@ import (
 	"trial/internal/service/rounds"
 	"trial/internal/service/sequence"
 	"trial/internal/xslices"
+	"trial/sim/internal/testrun"
 )
 
 // Effects records a service's side effects, such as charges, messages or database rows. Its checks match them by id
@@ -242,7 +243,7 @@ func (c *Cluster) reportViolation(title string, found *promise.Failure) {
 		code = c.codeOf(found)
 	}
 	for _, f := range found.Suspects() {
-		c.note(note{Kind: noteSuspect, At: f.At, Text: f.Text})
+		c.note(testrun.Note{Kind: testrun.NoteSuspect, At: f.At, Text: f.Text})
 	}
 	c.violate(found.Key()+" "+where, where+": ", found, code)
 }

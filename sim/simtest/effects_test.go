@@ -15,17 +15,18 @@ import (
 	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/sim/cluster/plan"
+	"trial/sim/internal/testrun"
 )
 
 // liveOutcome runs a function once, with the first seed of the test.
-func liveOutcome(t *testing.T, cfg Config, fn func(*LiveCluster)) (o outcome) {
+func liveOutcome(t *testing.T, cfg Config, fn func(*LiveCluster)) (o testrun.Outcome) {
 	t.Helper()
 	r := newRunner(t.Name(), cfg, fn)
 	p, err := r.Config.PlanOf(Seeds(t, 1)[0])
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Function.Play(t, r.test, attempt{Plan: p}, hooks{Done: func(done outcome) { o = done }})
+	r.Function.Play(t, r.Test, testrun.Attempt{Plan: p}, testrun.Hooks{Done: func(done testrun.Outcome) { o = done }})
 	return o
 }
 
@@ -75,7 +76,7 @@ func payments(ctx context.Context, c *LiveCluster, early bool, work func(order s
 }
 
 // crashing starts payments, ends it after the seventh of 20 orders, and starts it again.
-func crashing(t *testing.T, early bool, work func(e *Effects, order string), check func(c *LiveCluster, e *Effects)) (outcome, *promise.Failure) {
+func crashing(t *testing.T, early bool, work func(e *Effects, order string), check func(c *LiveCluster, e *Effects)) (testrun.Outcome, *promise.Failure) {
 	return liveViolation(t, Config{Topics: []Topic{{Name: "orders"}}}, func(c *LiveCluster) {
 		shop := newClient(c)
 		defer shop.Close()
@@ -322,7 +323,7 @@ func TestAnEffectOfAnAbortedTransaction(t *testing.T) {
 }
 
 // says compares the failures of a run with a pattern; "" if there must be none.
-func says(t *testing.T, o outcome, want string) {
+func says(t *testing.T, o testrun.Outcome, want string) {
 	t.Helper()
 	got := ""
 	for _, f := range o.Fails {

@@ -5,6 +5,7 @@ import (
 	"runtime"
 
 	"trial/internal/escape"
+	"trial/sim/internal/testrun"
 )
 
 // Errorf reports a failure; the function continues.
@@ -57,17 +58,17 @@ func (c *Cluster) Must(err error) {
 func (c *Cluster) Logf(format string, args ...any) { c.line(format, args...) }
 
 func (c *Cluster) line(format string, args ...any) {
-	c.note(note{Kind: noteLine, Text: fmt.Sprintf("%s  %s", ms(c.now()), fmt.Sprintf(format, args...))})
+	c.note(testrun.Note{Kind: testrun.NoteLine, Text: fmt.Sprintf("%s  %s", testrun.Millis(c.now()), fmt.Sprintf(format, args...))})
 }
 
 func (c *Cluster) fail(where, format string, args ...any) {
 	c.noteAssertion(where)
-	c.failed(failure{Key: where, At: c.now(), Text: where + ": " + fmt.Sprintf(format, args...)})
+	c.failed(testrun.Failure{Key: where, At: c.now(), Text: where + ": " + fmt.Sprintf(format, args...)})
 }
 
-func (c *Cluster) failed(f failure) {
+func (c *Cluster) failed(f testrun.Failure) {
 	c.failIfOver(f.Text)
-	c.note(note{Kind: noteFail, At: f.At, Key: f.Key, Text: f.Text})
+	c.note(testrun.Note{Kind: testrun.NoteFail, At: f.At, Key: f.Key, Text: f.Text})
 }
 
 // failIfOver fails the test itself if the run already has its outcome, which nothing can change any more.
@@ -88,7 +89,7 @@ func (c *Cluster) misuse(format string, args ...any) {
 }
 
 func (c *Cluster) misusedAt(where, text string) {
-	c.failed(failure{Key: misuseKey + where, At: c.now(), Text: where + ": " + text})
+	c.failed(testrun.Failure{Key: testrun.MisuseKey + where, At: c.now(), Text: where + ": " + text})
 }
 
 // stop ends the goroutine of the function. Its deferred calls run.

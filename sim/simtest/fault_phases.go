@@ -12,6 +12,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/testrun"
 )
 
 // faultPhases repeats a seed's random faults for work that their first phase missed: work that begins late, comes in bursts or
@@ -43,7 +44,7 @@ type topicUse struct {
 const burstGap = 10 * clock.Second
 
 // followWork starts to watch the clients, if the faults of the attempt repeat.
-func (c *Cluster) followWork(a attempt) {
+func (c *Cluster) followWork(a testrun.Attempt) {
 	if !a.RepeatsFaults {
 		return
 	}
@@ -137,5 +138,5 @@ func (x *faultPhases) repeat(at clock.Instant) {
 	if hitsServices {
 		clients.scheduled = at
 	}
-	c.note(note{Kind: notePhase, Faults: xslices.Map(slices.Concat(absolute, ofClients), service.WithTime)})
+	c.note(testrun.Note{Kind: testrun.NotePhase, Faults: xslices.Map(slices.Concat(absolute, ofClients), service.WithTime)})
 }

@@ -13,6 +13,8 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/sim/cluster/plan"
+	"trial/sim/internal/driver"
+	"trial/sim/internal/testrun"
 )
 
 func sendFor(c *Cluster, shop *Producer, topic string, d time.Duration) {
@@ -34,10 +36,10 @@ func TestBrokerFaultsFollowTheWork(t *testing.T) {
 				before(c, shop)
 				sendFor(c, shop, "unsafe", 20*time.Second)
 			})
-			failed := ranOf(found)
-			replay := x.InputOf(failed.In.Plan.Seed).attempt
+			failed := driver.RanOf(found)
+			replay := x.InputOf(failed.In.Plan.Seed).Attempt
 			must(t, replay.ApplyShrunk(failed.In.Shrunk()))
-			if again := x.Repeat(replay, ""); failed.Key() != losslessKey || differ(&failed.outcome, &again) != "" {
+			if again := x.Repeat(replay, ""); failed.Key() != testrun.LosslessKey || testrun.Differ(&failed.Outcome, &again) != "" {
 				t.Fatalf("failures %v, in the replay %v", failed.Fails, again.Fails)
 			}
 		})
@@ -52,7 +54,7 @@ func TestShrinkingKeepsOnlyTheRepetitionThatFails(t *testing.T) {
 		c.Check(len(c.ISR("orders", 0)) == 3, "a broker is missing")
 	}).NewExecutor(t)
 	in := x.InputOf(1)
-	must(t, in.ApplyShrunk(repeatLine+"; 5s stop n1 for 5s"))
+	must(t, in.ApplyShrunk(testrun.RepeatLine+"; 5s stop n1 for 5s"))
 	small, _, _ := x.Shrink(x.Run(x.Ctx, in.Planned()), x.RepeatWhole)
 	if list := small.Plan.Faults; small.RepeatsFaults || len(list) != 1 || time.Duration(list[0].At) < time.Minute {
 		t.Errorf("shrunk to %s", small.Shrunk())
@@ -65,7 +67,7 @@ func sendLate(c *Cluster) {
 	sendFor(c, c.Producer("shop"), "orders", 20*time.Second)
 }
 
-func hasLateFault(o outcome, action string) bool {
+func hasLateFault(o testrun.Outcome, action string) bool {
 	return slices.ContainsFunc(o.Script.Story, func(f promise.Fault) bool {
 		return f.Own == 0 && time.Duration(f.At) > 2*time.Minute && strings.HasPrefix(f.Text, action)
 	})
@@ -76,19 +78,19 @@ func TestWhichFaultsKeepTheirTimes(t *testing.T) {
 	must(t, err)
 	for name, row := range map[string]struct {
 		cfg     Config
-		change  func(*attempt)
+		change  func(*testrun.Attempt)
 		repeats bool
 	}{
 		"a seed":            {repeats: true},
 		"other Plan fields": {cfg: Config{Plan: func(p *plan.Plan) { p.Buggify = false }}, repeats: true},
 		"FaultsFor":         {cfg: Config{FaultsFor: 30 * time.Second}},
 		"written faults":    {cfg: Config{Plan: func(p *plan.Plan) { p.Faults = faults.Schedule{stop} }}},
-		"a replay":          {change: func(a *attempt) { must(t, a.ApplyShrunk(service.WithTime(stop))) }},
-		"a stored plan":     {change: func(a *attempt) { *a, _ = parsePlan(a.Plan.String()) }},
+		"a replay":          {change: func(a *testrun.Attempt) { must(t, a.ApplyShrunk(service.WithTime(stop))) }},
+		"a stored plan":     {change: func(a *testrun.Attempt) { *a, _ = testrun.ParsePlan(a.Plan.String()) }},
 	} {
 		row.cfg.Topics, row.cfg.Faults = orders, Everywhere
 		r := newRunner(t.Name(), row.cfg, sendLate)
-		a := r.InputOf(1).attempt
+		a := r.InputOf(1).Attempt
 		if row.change != nil {
 			row.change(&a)
 		}
@@ -119,8 +121,8 @@ func TestFaultsFollowLateConsumersSteadyInputAndBursts(t *testing.T) {
 		},
 	} {
 		r := newRunner(t.Name(), Config{Topics: orders, Faults: Everywhere}, fn)
-		a := r.InputOf(1).attempt
-		must(t, a.ApplyShrunk(repeatLine+"; "+fault))
+		a := r.InputOf(1).Attempt
+		must(t, a.ApplyShrunk(testrun.RepeatLine+"; "+fault))
 		if o := r.Repeat(a, ""); !hasLateFault(o, "stop") {
 			t.Errorf("%s: faults %v", fault, o.Script.Story)
 		}
@@ -135,10 +137,10 @@ func TestFaultsFollowARealClient(t *testing.T) {
 		shop.ProduceSync(c.Context(), &kgo.Record{Topic: "orders"})
 		time.Sleep(10 * time.Second)
 	})
-	a := r.InputOf(1).attempt
-	must(t, a.ApplyShrunk(repeatLine+"; 5s stop n1 for 1s"))
-	var o outcome
-	r.Function.Play(t, r.test, a, hooks{Done: func(done outcome) { o = done }})
+	a := r.InputOf(1).Attempt
+	must(t, a.ApplyShrunk(testrun.RepeatLine+"; 5s stop n1 for 1s"))
+	var o testrun.Outcome
+	r.Function.Play(t, r.Test, a, testrun.Hooks{Done: func(done testrun.Outcome) { o = done }})
 	if !hasLateFault(o, "stop") {
 		t.Errorf("faults %v, failures %v", o.Script.Story, o.Fails)
 	}
@@ -155,7 +157,7 @@ func TestFaultsForConfinesTheFaultsOfServices(t *testing.T) {
 	})
 	in := r.InputOf(1)
 	must(t, in.ApplyShrunk("1s kill service 1 before call for 1s"))
-	if o := r.Repeat(in.attempt, ""); len(o.Struck()) != 1 || hasLateFault(o, "kill") {
+	if o := r.Repeat(in.Attempt, ""); len(o.Struck()) != 1 || hasLateFault(o, "kill") {
 		t.Errorf("faults: %v", o.Struck())
 	}
 }

@@ -14,11 +14,13 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/testconfig"
+	"trial/sim/internal/testrun"
 )
 
 // tell notes that a fault has begun.
 func (c *Cluster) tell(at clock.Instant, own int, text string, nodes []string, f faults.Fault) {
-	c.note(note{Kind: noteFault, At: at, Own: own, Text: text, Nodes: nodes, Fault: c.kindOf(f, nodes)})
+	c.note(testrun.Note{Kind: testrun.NoteFault, At: at, Own: own, Text: text, Nodes: nodes, Fault: c.kindOf(f, nodes)})
 	if c.live != nil && (f.Action == faults.Power || f.Action == faults.Lose) {
 		c.notePowerFailure(nodes)
 	}
@@ -29,7 +31,7 @@ func (c *Cluster) tell(at clock.Instant, own int, text string, nodes []string, f
 
 // tellEnd notes that the function has ended the faults of some nodes, or all if these are nil.
 func (c *Cluster) tellEnd(at clock.Instant, text string, nodes []string) {
-	c.note(note{Kind: noteFault, At: at, Own: -1, Text: text, Nodes: nodes})
+	c.note(testrun.Note{Kind: testrun.NoteFault, At: at, Own: -1, Text: text, Nodes: nodes})
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if nodes == nil {
@@ -46,7 +48,7 @@ func (c *Cluster) struck(f run.Struck) {
 		c.noteKill(f)
 		c.noteStrike(f)
 		c.tell(f.At, c.injecting, ledger.TextOf(c.clientFaults.occurred(f.Fault)), f.Nodes, f.Fault)
-		c.saw.FollowSteps(func(x promise.FaultStep) { c.note(note{Kind: noteStep, Step: &x}) })
+		c.saw.FollowSteps(func(x promise.FaultStep) { c.note(testrun.Note{Kind: testrun.NoteStep, Step: &x}) })
 		c.db.disconnect(f)
 		c.followGiven(f)
 		c.noteTimeouts(f.Fault)
@@ -61,7 +63,7 @@ func (c *Cluster) struck(f run.Struck) {
 		c.noteUninjected(c.waiting[f.Fault.String()])
 	}
 	if waited && !f.Ended && (c.clientFaults.begun || c.isBooked(f.Fault.String())) {
-		c.book(claimOf(ofFault, f.Fault.String(), f.Skipped == "" && !missed, neverCame))
+		c.book(testrun.ClaimOf(testrun.OfFault, f.Fault.String(), f.Skipped == "" && !missed, neverCame))
 	}
 }
 
@@ -75,11 +77,11 @@ func waits(f faults.Fault) bool {
 func (c *Cluster) checkFault(line string) error {
 	err := run.CheckFault(c.stage, line)
 	if errors.Is(err, run.ErrOnlyPrograms) {
-		c.book(claimOf(ofFault, "Fault "+line, false, err.Error()))
+		c.book(testrun.ClaimOf(testrun.OfFault, "Fault "+line, false, err.Error()))
 		return nil
 	}
 	if f, _ := run.ParseFault(line); err == nil && c.live != nil && waits(f) {
-		c.book(claimOf(ofFault, f.String(), false, neverCame))
+		c.book(testrun.ClaimOf(testrun.OfFault, f.String(), false, neverCame))
 	}
 	return err
 }
@@ -251,7 +253,7 @@ func (c *Cluster) strikeNow(action faults.Action, target string, do func(string)
 // strike injects a fault of the function, unless shrinking leaves it out.
 func (c *Cluster) strike(line string, do func() error) bool {
 	c.call("%s", line)
-	n := c.note(note{Kind: noteOwn})
+	n := c.note(testrun.Note{Kind: testrun.NoteOwn})
 	if slices.Contains(c.attempt.Skip, n) {
 		return false
 	}
@@ -323,21 +325,21 @@ func (c *Cluster) find(target string) []string {
 	return nodes
 }
 
-func (c *Cluster) kindOf(f faults.Fault, nodes []string) faultKind {
-	k := faultKind{Of: ofClients, Action: string(f.Action)}
+func (c *Cluster) kindOf(f faults.Fault, nodes []string) testrun.FaultKind {
+	k := testrun.FaultKind{Of: testrun.OfClients, Action: string(f.Action)}
 	if f.Action == faults.Hold && f.Class == plan.HeartbeatClass {
 		k.Action += " " + f.Class
 	}
 	if len(nodes) == 0 {
-		k.Of = ofLoad
+		k.Of = testrun.OfLoad
 	} else if slices.Contains(c.brokers, nodes[0]) {
-		k.Of = ofBrokers
+		k.Of = testrun.OfBrokers
 	}
 	var s service.Setting
 	if len(f.Left) == 0 && len(nodes) > 0 { // as from Cluster.Kill
 		f.Left = []faults.Target{{Node: nodes[0]}}
 	}
-	if k.Of == ofClients && f.Action != faults.Cut {
+	if k.Of == testrun.OfClients && f.Action != faults.Cut {
 		s.Machines = []string{f.Left[0].Node}
 	}
 	k.Family = s.FamilyOf(f)
@@ -346,8 +348,8 @@ func (c *Cluster) kindOf(f faults.Fault, nodes []string) faultKind {
 
 // noteInstances records which instances the numbers in a fault have meant.
 func (c *Cluster) noteInstances(f run.Struck) {
-	for i, t := range targetsOf(f.Fault) {
-		if _, ok := numberOf(t); !ok || f.Ended {
+	for i, t := range testconfig.TargetsOf(f.Fault) {
+		if _, ok := testconfig.NumberOf(t); !ok || f.Ended {
 			continue
 		}
 		nodes := f.Nodes // a service may have started while the fault waited for its injection point
@@ -355,7 +357,7 @@ func (c *Cluster) noteInstances(f run.Struck) {
 			nodes, _ = c.stage.Resolve(faults.Target{Node: t.Node, Of: t.Of}.String())
 		}
 		if len(nodes) > 0 {
-			c.note(note{Kind: noteInstance, Text: t.Of, Nodes: nodes[:1]})
+			c.note(testrun.Note{Kind: testrun.NoteInstance, Text: t.Of, Nodes: nodes[:1]})
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"trial/internal/brokers/inprocess"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/internal/driver"
 )
 
 // GoEngine plugs in a broker written in Go, on any operating system. The broker is an engine.Program that speaks the
@@ -126,5 +127,5 @@ type Engine interface {
 // SeedsFor, WantCode, WantFailure, ShrinkRuns and Plan.
 func CheckEngine(t *testing.T, cfg Config, scenarios ...string) {
 	t.Helper()
-	checkEngine(t, cfg.internal(), scenarios)
+	driver.CheckEngine(t, cfg.internal(), scenarios)
 }

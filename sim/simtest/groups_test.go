@@ -14,10 +14,11 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/sim/cluster/scripted"
+	"trial/sim/internal/testrun"
 )
 
 // passes runs a function once and reports its failures.
-func passes(t *testing.T, cfg Config, fn func(*Cluster)) outcome {
+func passes(t *testing.T, cfg Config, fn func(*Cluster)) testrun.Outcome {
 	t.Helper()
 	_, _, o := try(t, cfg, func(c *Cluster) error { fn(c); return nil })
 	for _, f := range o.Fails {

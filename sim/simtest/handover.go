@@ -5,6 +5,7 @@ import (
 	"trial/engine"
 	"trial/faults"
 	"trial/internal/service"
+	"trial/sim/internal/aiming"
 )
 
 // State that an instance keeps for a partition goes stale when another one works on it. Random faults seldom show that, because the
@@ -15,7 +16,7 @@ const handoverShare = 8
 
 // handovers returns the faults that move partitions away from the first instance of a service, and back to the same process. The
 // other instances start late, work briefly, and stop. The rest of the input then waits for the first one, however long its rebalance takes.
-func (c *Cluster) handovers() (list []aim) {
+func (c *Cluster) handovers() (list []aiming.Aim) {
 	origin := c.clientFaults.origin
 	inPlan := func(at clock.Instant) clock.Instant { return clock.Instant(clock.Ms(at.Sub(origin).Ms() + 1)) }
 	for _, hosted := range c.services {
@@ -42,7 +43,7 @@ func (c *Cluster) handovers() (list []aim) {
 				faults.Fault{At: start, Action: faults.Stop, Left: target, For: max(join.Sub(start), clock.Millisecond)},
 				faults.Fault{At: join.Add(clock.Second), Action: faults.Stop, Left: target, Request: worked, For: c.beyondSession(machine)}) // a static member doesn't leave
 		}
-		a := otherAim("handover "+s.name, 1, func(*engine.Stream) faults.Schedule { return stops })
+		a := aiming.Other("handover "+s.name, 1, func(*engine.Stream) faults.Schedule { return stops })
 		a.IsBasic = true
 		list = append(list, a)
 	}

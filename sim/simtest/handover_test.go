@@ -45,7 +45,7 @@ func TestOneSeedMovesAPartitionAwayAndBack(t *testing.T) {
 				c.Await(shop.Settled())
 				c.Calm()
 			})
-			says(t, got.outcome, "stale cache")
+			says(t, got.Outcome, "stale cache")
 			if len(got.In.Plan.Faults) != 2*(row.instances-1) {
 				t.Errorf("faults:\n%v", got.In.Plan.Faults)
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/internal/service/promise"
+	"trial/sim/internal/testrun"
 )
 
 // restless charges each order, and calls after for each batch.
@@ -126,7 +127,7 @@ func underFaults(t *testing.T, faults string, fn func(*LiveCluster)) (got promis
 	if err := in.ApplyShrunk("situation " + faults); err != nil {
 		t.Fatal(err)
 	}
-	r.Function.Play(t, r.test, in.attempt, hooks{Done: func(o outcome) {
+	r.Function.Play(t, r.Test, in.Attempt, testrun.Hooks{Done: func(o testrun.Outcome) {
 		if o.Key() != "" {
 			got = r.MistakesAt(&o, o.Key())[0].Kind
 		}

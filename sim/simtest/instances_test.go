@@ -4,6 +4,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"trial/sim/internal/driver"
+	"trial/sim/internal/testrun"
 )
 
 // services starts two instances of each service.
@@ -28,14 +31,14 @@ func TestARegressionCaseKeepsItsInstance(t *testing.T) {
 	must(t, a.ApplyShrunk("1s cut service 4 | rest for 1s; 3s kill service 1 for 1s"))
 	first := r.Repeat(a, "")
 	a.Plan.Faults = first.Script.ByName(a.Plan.Faults)
-	stored, err := parsePlan(r.CaseText(a))
+	stored, err := testrun.ParsePlan(r.CaseText(a))
 	must(t, err)
 	if got := stored.Shrunk(); got != "1s cut stock-2 | rest for 1s; 3s kill stock-1 for 1s" {
 		t.Fatal(got)
 	}
 	for want, fn := range map[string]func(*Cluster) error{"": services("audit", "stock"), "no longer starts stock-2": services("store")} {
 		r.Function = steppedFunction(fn)
-		run := &ran{In: input{attempt: stored}, outcome: r.Repeat(stored, "")}
+		run := &driver.Ran{In: driver.Input{Attempt: stored}, Outcome: r.Repeat(stored, "")}
 		if why := run.Missed(); !strings.Contains(why, want) || (why == "") != (want == "") {
 			t.Errorf("got %q, want %q", why, want)
 		}
@@ -45,7 +48,7 @@ func TestARegressionCaseKeepsItsInstance(t *testing.T) {
 func TestANumberedCaseIsAimedAtOtherServicesAndReportsAMiss(t *testing.T) {
 	r, a, _ := try(t, oneBroker, services("audit", "stock"))
 	must(t, a.ApplyShrunk("1s pause service 2 for 1s; 2s kill service 2 after call for 1s"))
-	run := &ran{In: input{attempt: a}, outcome: r.Repeat(a, "")}
+	run := &driver.Ran{In: driver.Input{Attempt: a}, Outcome: r.Repeat(a, "")}
 	if why := run.Missed(); !strings.Contains(why, "kill service 2 after call") {
 		t.Errorf("got %q", why)
 	}
@@ -66,7 +69,7 @@ func TestAPassCountsRunsWithoutTheTestsFault(t *testing.T) {
 	})
 	o.Claims = nil
 	x := r.NewExecutor(t)
-	for _, o := range []*outcome{&o, {}, {seen: seen{Unchecked: true}}} {
+	for _, o := range []*testrun.Outcome{&o, {}, {Seen: testrun.Seen{Unchecked: true}}} {
 		x.Passed(t, a, o)
 	}
 	summary, _, _ := strings.Cut(x.PassText(), "\n")

@@ -8,6 +8,7 @@ import (
 	"trial/engine"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/internal/testrun"
 )
 
 // Caller is a client in a history of package trial/sim/linear. It gives operations their virtual times, and their client's name in a
@@ -67,7 +68,7 @@ func (c *Cluster) Linearizable(history History) {
 	callers := slices.Clone(c.callers)
 	c.mu.Unlock()
 	hasCompleted := err == nil || slices.ContainsFunc(callers, func(x Caller) bool { return history.Completed(x.id, 0) })
-	c.book(claimOf(ofPromise, name, hasCompleted, name+" checked nothing, because no operation completed; call Return for each response"))
+	c.book(testrun.ClaimOf(testrun.OfPromise, name, hasCompleted, name+" checked nothing, because no operation completed; call Return for each response"))
 	if err != nil && hasCompleted {
 		c.mu.Lock()
 		defer c.mu.Unlock()

@@ -5,11 +5,12 @@ import (
 	"testing"
 	"time"
 
+	"trial/sim/internal/testrun"
 	"trial/sim/linear"
 )
 
 func TestLinearizable(t *testing.T) {
-	check := func(read string, limit int64) outcome {
+	check := func(read string, limit int64) testrun.Outcome {
 		_, _, o := try(t, oneBroker, func(c *Cluster) error {
 			history := linear.NewRegister()
 			history.SetLimit(limit)

@@ -18,6 +18,11 @@ import (
 	"trial/sim/bubble"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/child"
+	"trial/sim/internal/gotest"
+	"trial/sim/internal/sharedmem"
+	"trial/sim/internal/testrun"
+	"trial/sim/internal/usercode"
 )
 
 // Machine is a node of the simulated network on which clients or services run.
@@ -216,7 +221,7 @@ func (c *LiveCluster) Dial(network, addr string) (net.Conn, error) {
 //   - Variable names and control runs require Linux and a binary with symbols. Otherwise such a panic is an ordinary
 //     failure. With SIM_PROCESS=same there is no second run, so every fake looks like a buffer.
 func (c *LiveCluster) Service(name string, replicas int, run func(ctx context.Context, m *Machine) error) *Service {
-	n := c.size(copiesKey+" "+name, replicas)
+	n := c.size(testrun.CopiesKey+" "+name, replicas)
 	c.call("Service %s with %d replicas", name, n)
 	s := c.live.b.Service(name, n, c.followStarts(run))
 	c.mu.Lock()
@@ -238,7 +243,7 @@ type live struct {
 	once   sync.Once
 	over   atomic.Bool // the run has ended, so only the runner uses the simulation
 
-	survey   *survey
+	survey   *testrun.Survey
 	measured service.Pace // see measurePace
 	overtime *overtime    // nil unless the run examines a stop
 	ends     []processEnd // the owner of the simulation uses them
@@ -305,10 +310,10 @@ type liveFunction func(*Cluster) error
 func (liveFunction) TakeMessages(testing.TB) (undo func()) { return func() {} }
 
 // Play runs an attempt in a bubble.
-func (fn liveFunction) Play(tb testing.TB, r *test, a attempt, h hooks) {
+func (fn liveFunction) Play(tb testing.TB, r *testrun.Test, a testrun.Attempt, h testrun.Hooks) {
 	t, hasT := tb.(*testing.T)
 	if !hasT { // a bubble needs one
-		h.Done(outcome{})
+		h.Done(testrun.Outcome{})
 		return
 	}
 	opts := h.Options
@@ -316,20 +321,20 @@ func (fn liveFunction) Play(tb testing.TB, r *test, a attempt, h hooks) {
 	a.Plan, a.Round = a.ShapedPlan(), a.Round.WithoutShape()
 	rec := newRecorder(a.Files, &opts)
 	opts.Margin, opts.Screened = true, a.Screened
-	cfg := bubble.Config{Plan: a.Plan, Options: opts, Patience: r.Config.Patience, Clock: h.Clock, InOrder: a.InOrder, OwnProcess: runDir != ""}
+	cfg := bubble.Config{Plan: a.Plan, Options: opts, Patience: r.Config.Patience, Clock: h.Clock, InOrder: a.InOrder, OwnProcess: child.RunDir != ""}
 	cfg.Limit = time.Hour + 2*lengthOf(a.Round) + 16*a.Pace + sequence.LastWait + promise.LongestLoopWatch // for the faults, and for the waits after them
 	if h.Note != nil {
-		cfg.OnRealDial = func(address string) { h.Note(note{Kind: noteOutside, Text: address}) }
+		cfg.OnRealDial = func(address string) { h.Note(testrun.Note{Kind: testrun.NoteOutside, Text: address}) }
 	}
 	c := newCluster(r, a, h)
 	c.noDeadline = noDeadline
 	cfg.OnOverdue, cfg.OnEnd = c.noteOverdue, c.noteEnd
-	if c.probe = newProbe(r.userCode, a.Probe); c.probe != nil && c.probe.Erasure != nil { // also a run that fails reports them
+	if c.probe = sharedmem.NewProbe(r.Code, a.Probe); c.probe != nil && c.probe.Erasure != nil { // also a run that fails reports them
 		c.seen.Examined = c.probe.Survivors
 	}
 	bubble.Open(t, cfg, func(_ *testing.T, b *bubble.Cluster, err error) {
 		if err != nil {
-			h.Done(failedWith("config", 0, err.Error()))
+			h.Done(testrun.FailedWith("config", 0, err.Error()))
 			return
 		}
 		c.live = &live{b: b, halt: make(chan struct{}), overtime: newOvertime(a.Spared), hasFiles: sync.OnceValue(hasFiles)}
@@ -355,14 +360,14 @@ func (fn liveFunction) Play(tb testing.TB, r *test, a attempt, h hooks) {
 }
 
 // playIn runs the function and the checkers.
-func (fn liveFunction) playIn(t *testing.T, c *Cluster) outcome {
-	o, r, endCase := outcome{Live: true}, c.test, c.beginCase()
-	var survey *survey
-	ofTest, ofCase := laterCleanups(t), func() []func() { return nil }
+func (fn liveFunction) playIn(t *testing.T, c *Cluster) testrun.Outcome {
+	o, r, endCase := testrun.Outcome{Live: true}, c.test, c.beginCase()
+	var survey *testrun.Survey
+	ofTest, ofCase := gotest.LaterCleanups(t), func() []func() { return nil }
 	if r.Case != nil {
-		ofCase = laterCleanups(r.Case.Rapid)
+		ofCase = gotest.LaterCleanups(r.Case.Rapid)
 	}
-	defer divertMessages(r.TB, c.takeInLive)()
+	defer gotest.DivertMessages(r.TB, c.takeInLive)()
 	c.form()
 	if !c.Failed() && c.ended() == nil {
 		done := make(chan struct{})
@@ -384,10 +389,10 @@ func (fn liveFunction) playIn(t *testing.T, c *Cluster) outcome {
 			c.ending()
 			survey = c.live.survey
 			if c.exit.panicked != nil {
-				_, c.seen.Stack = r.Shorten(panicFrames(string(c.exit.trace)))
+				_, c.seen.Stack = r.Shorten(usercode.PanicFrames(string(c.exit.trace)))
 			}
 		case <-c.live.overtime.begins():
-			return outcome{Live: true, seen: seen{Repaired: repaired{Hanging: c.judgeStop()}}}
+			return testrun.Outcome{Live: true, Seen: testrun.Seen{Repaired: testrun.Repaired{Hanging: c.judgeStop()}}}
 		case <-c.live.halt:
 		case <-c.live.b.Context().Done():
 		}
@@ -397,10 +402,10 @@ func (fn liveFunction) playIn(t *testing.T, c *Cluster) outcome {
 		c.failedWithoutMessage()
 	}
 	if endCase(); o.Skipped || c.seen.Discarded {
-		return outcome{seen: seen{Skipped: true, Draws: c.seen.Draws}}
+		return testrun.Outcome{Seen: testrun.Seen{Skipped: true, Draws: c.seen.Draws}}
 	}
 	if want := c.attempt.EndsAt; want == "" || !c.Failed() || c.log.Fails[0].Key != want {
-		if runDir == "" {
+		if child.RunDir == "" {
 			c.live.b.StopServices() // this process goes on
 		}
 		o.Result = c.live.b.Finish().Result
@@ -408,7 +413,7 @@ func (fn liveFunction) playIn(t *testing.T, c *Cluster) outcome {
 		c.seen.Written = c.stage.Written()
 		c.verdict(&o.Result)
 		if err := c.ended(); err != nil && !c.Failed() { // a program cannot continue
-			c.failed(failure{Key: "program", At: c.now(), Text: err.Error()})
+			c.failed(testrun.Failure{Key: "program", At: c.now(), Text: err.Error()})
 		}
 		c.bookTraffic(c.seen.Written > 0, "no record was written")
 		c.surveyServices()
@@ -420,7 +425,7 @@ func (fn liveFunction) playIn(t *testing.T, c *Cluster) outcome {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	o.journal, o.seen = c.log, c.seen
+	o.Journal, o.Seen = c.log, c.seen
 	o.Survey = survey
 	return o
 }
@@ -428,12 +433,12 @@ func (fn liveFunction) playIn(t *testing.T, c *Cluster) outcome {
 // Count returns n, or a smaller number while a failure is being shrunk. Wrap the number of records or clients in it, so
 // that shrinking can reduce them too.
 func (c *LiveCluster) Count(n int) int {
-	return c.size(fmt.Sprint(countKey, " ", c.live.counts.Add(1)), n)
+	return c.size(fmt.Sprint(testrun.CountKey, " ", c.live.counts.Add(1)), n)
 }
 
 // size returns a number that the function chooses, or the smaller one of a shrunk attempt.
 func (c *LiveCluster) size(what string, n int) int {
-	c.note(note{Kind: noteSize, Text: what, Size: n})
+	c.note(testrun.Note{Kind: testrun.NoteSize, Text: what, Size: n})
 	for _, z := range c.attempt.Sizes {
 		if z.What == what {
 			return min(n, z.N)
@@ -450,12 +455,12 @@ func (c *Cluster) tellEnds(s hosted) {
 	o := &c.seen
 	if p, ok := s.(*bubble.Program); ok && c.Failed() { // first, because a report has only the last lines, and must not lose a panic
 		lines := p.Output()
-		o.Ends = append(o.Ends, lines[max(len(lines)-fewLines, 0):]...)
+		o.Ends = append(o.Ends, lines[max(len(lines)-testrun.FewLines, 0):]...)
 	}
 	exits := s.Exits()
 	for _, e := range exits[:min(len(exits), fewExits)] {
 		if e.Err != nil {
-			o.Ends = append(o.Ends, fmt.Sprintf("%s  %s exited: %v", ms(clock.Instant(e.At)), e.Machine, withCause(e.Err)))
+			o.Ends = append(o.Ends, fmt.Sprintf("%s  %s exited: %v", testrun.Millis(clock.Instant(e.At)), e.Machine, withCause(e.Err)))
 		}
 	}
 	if n := len(exits) - fewExits; n > 0 {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/internal/process"
+	"trial/sim/internal/testrun"
 )
 
 // cleanUp runs the cleanups of a run, the latest first. The services have stopped by then, and the brokers still respond.
@@ -26,7 +27,7 @@ func (c *Cluster) cleanUp(cleanups []func()) {
 		select {
 		case <-done:
 		case <-time.After(c.cfg.Limit):
-			c.failed(failure{Key: "cleanup", At: c.now(), Text: fmt.Sprintf("a test cleanup did not return within %v of virtual time", c.cfg.Limit)})
+			c.failed(testrun.Failure{Key: "cleanup", At: c.now(), Text: fmt.Sprintf("a test cleanup did not return within %v of virtual time", c.cfg.Limit)})
 		}
 	}
 }

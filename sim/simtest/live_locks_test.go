@@ -11,6 +11,8 @@ import (
 
 	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/internal/driver"
+	"trial/sim/internal/testrun"
 )
 
 // franz-go holds a mutex while it joins a group, also between two attempts, and its automatic commit waits for that mutex.
@@ -46,7 +48,7 @@ func TestAConsumerWithDefaultSettingsOutlastsItsBrokers(t *testing.T) {
 
 func TestATestWithMostlyUncheckedRunsIsNoPass(t *testing.T) {
 	for passes, fails := range map[int]bool{0: true, 1: true, 2: false} {
-		r := &runner{test: &test{}, totals: &totals{Passes: passes, Incomplete: []string{"first", "second"}}}
+		r := &driver.Runner{Test: &testrun.Test{}, Totals: &driver.Totals{Passes: passes, Incomplete: []string{"first", "second"}}}
 		complaints := r.Complaints(t)
 		if (len(complaints) > 0) != fails || !strings.HasSuffix(append(xslices.Map(complaints, func(s verdict.Shortfall) string { return s.Text }), r.Warned...)[0], ":\n  first\n  second") {
 			t.Errorf("%d passes: warnings %q, errors %v", passes, r.Warned, complaints)

@@ -5,6 +5,7 @@ import (
 
 	"trial/internal/service/goprogram"
 	"trial/internal/service/promise"
+	"trial/sim/internal/testrun"
 )
 
 // Only a run shows which Go packages the function gives to Program. Its process then names the package, and ends. The process of the
@@ -13,7 +14,7 @@ import (
 // askForBuild names the package if an error of Program says that it is not built.
 func (c *Cluster) askForBuild(err error) {
 	if e, ok := errors.AsType[*goprogram.NotBuiltError](err); ok {
-		c.note(note{Kind: noteBuild, Build: &e.Request})
+		c.note(testrun.Note{Kind: testrun.NoteBuild, Build: &e.Request})
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"trial/internal/process"
 	"trial/internal/service/promise"
 	"trial/internal/verdict"
+	"trial/sim/internal/child"
 )
 
 // notePowerFailure records a coverage gap for each machine that might have lost data. Files are real, so it loses none.
@@ -34,7 +35,7 @@ func (c *Cluster) notePowerFailure(machines []string) {
 // isOutput reports whether a file is where this process prints, or records its run.
 func (c *Cluster) isOutput(path string) bool {
 	file, err := os.Stat(path)
-	return err == nil && slices.ContainsFunc([]string{"/dev/stdout", "/dev/stderr", c.attempt.Files.Trace, runDir + "/" + fileNotes}, func(name string) bool {
+	return err == nil && slices.ContainsFunc([]string{"/dev/stdout", "/dev/stderr", c.attempt.Files.Trace, child.RunDir + "/" + child.FileNotes}, func(name string) bool {
 		output, err := os.Stat(name)
 		return err == nil && os.SameFile(file, output)
 	})

@@ -13,6 +13,9 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/traceback"
 	"trial/internal/xslices"
+	"trial/sim/internal/child"
+	"trial/sim/internal/sharedmem"
+	"trial/sim/internal/testrun"
 )
 
 // followStarts lets the function of a service note each of its starts, and obey the probe.
@@ -20,7 +23,7 @@ func (c *Cluster) followStarts(run func(context.Context, *Machine) error) func(c
 	p := c.probe
 	p.Watch(*(*unsafe.Pointer)(unsafe.Pointer(&run)))
 	return func(ctx context.Context, m *Machine) error {
-		c.note(note{Kind: noteStart, Variables: p.AtStart(c.Now)})
+		c.note(testrun.Note{Kind: testrun.NoteStart, Variables: p.AtStart(c.Now)})
 		c.live.mains.Store(m.Name(), strconv.Itoa(traceback.Current().ID))
 		disk, _ := c.live.disks.LoadOrStore(m.Name(), &process.Disk{})
 		disk.(*process.Disk).Attach()
@@ -34,7 +37,7 @@ func (c *Cluster) followStarts(run func(context.Context, *Machine) error) func(c
 			return run(ctx, m)
 		}
 		err := run(p.StopInTurn(ctx, c.Now), m)
-		c.note(note{Kind: noteRestore, Variables: p.AfterReturn()})
+		c.note(testrun.Note{Kind: testrun.NoteRestore, Variables: p.AfterReturn()})
 		return err
 	}
 }
@@ -77,18 +80,18 @@ func (c *Cluster) noteSurvivor(effects string, s promise.Survivor) {
 	end := xslices.Find(c.live.ends, func(e *processEnd) bool { return e.ProcessEnd == s.ProcessEnd })
 	isOfTest := s.By == "" && c.live.b.LastCall() <= s.At // the test may note an effect long after the work
 	s.MayBeStored = s.MayBeStored || end.called >= max(s.Got, 1) || isOfTest || c.live.hasFiles()
-	x := survivor{Survivor: s, Effects: effects}
+	x := sharedmem.Survivor{Survivor: s, Effects: effects}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if xslices.Count(c.seen.Survivors, func(old survivor) bool { return old.Kind() == x.Kind() }) < mostSurvivors {
+	if xslices.Count(c.seen.Survivors, func(old sharedmem.Survivor) bool { return old.Kind() == x.Kind() }) < mostSurvivors {
 		c.seen.Survivors = append(c.seen.Survivors, x)
 	}
 }
 
 // hasFiles reports whether a process has opened a file, or the temporary folder of the run has one.
 func hasFiles() (has bool) {
-	if runDir != "" {
-		_ = fs.WalkDir(os.DirFS(runDir), folderTemp, func(_ string, d fs.DirEntry, err error) error {
+	if child.RunDir != "" {
+		_ = fs.WalkDir(os.DirFS(child.RunDir), child.FolderTemp, func(_ string, d fs.DirEntry, err error) error {
 			has = has || err == nil && !d.IsDir()
 			return nil
 		})
@@ -98,6 +101,6 @@ func hasFiles() (has bool) {
 
 func (c *Cluster) resetVariables() {
 	if changed := c.probe.ResetVariables(); len(changed) > 0 {
-		c.note(note{Kind: noteRestore, Variables: changed})
+		c.note(testrun.Note{Kind: testrun.NoteRestore, Variables: changed})
 	}
 }

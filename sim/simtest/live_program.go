@@ -5,6 +5,8 @@ import (
 
 	"trial/internal/testcache"
 	"trial/sim/bubble"
+	"trial/sim/internal/child"
+	"trial/sim/internal/testrun"
 )
 
 // Program is a running external program; see [LiveCluster.Program].
@@ -31,10 +33,10 @@ type Program struct {
 // a panic it is restarted, and the report shows the panic and its line. Exit status 0 means that the instance has
 // finished.
 func (c *LiveCluster) Program(name string, replicas int, command ...string) *Program {
-	if runDir == "" { // see prepare
+	if child.RunDir == "" { // see prepare
 		testcache.Avoid()
 	}
-	n := c.size(copiesKey+" "+name, replicas)
+	n := c.size(testrun.CopiesKey+" "+name, replicas)
 	c.call("Program %s with %d replicas", name, n)
 	p, err := c.live.b.Program(name, n, command...)
 	c.askForBuild(err)

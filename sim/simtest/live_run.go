@@ -1,6 +1,10 @@
 package simtest
 
-import "testing"
+import (
+	"testing"
+
+	"trial/sim/internal/driver"
+)
 
 // Live calls fn once for each seed and fault scenario, each time with a new cluster. Unlike in [Run], all goroutines
 // run in virtual time, so unmodified Kafka clients and services work.
@@ -62,5 +66,5 @@ import "testing"
 //   - maps whose keys contain values from package unique (a netip.Addr with a zone), in later runs of one process
 func Live[F LiveFunction](t *testing.T, cfg Config, fn F) {
 	t.Helper()
-	runTest(t, newTest(t.Name(), cfg, fn))
+	driver.Test(t, newTest(t.Name(), cfg, fn))
 }

@@ -7,20 +7,21 @@ import (
 	"trial/internal/program/clientlink"
 	"trial/internal/service/exits"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/testrun"
 )
 
 // overtime is the state of a run with a sparedStop. Its methods accept nil, for other runs.
 type overtime struct {
-	sparedStop
+	testrun.SparedStop
 	stop  exits.Stop
 	begun chan struct{}
 }
 
-func newOvertime(s *sparedStop) *overtime {
+func newOvertime(s *testrun.SparedStop) *overtime {
 	if s == nil {
 		return nil
 	}
-	return &overtime{sparedStop: *s, begun: make(chan struct{})}
+	return &overtime{SparedStop: *s, begun: make(chan struct{})}
 }
 
 func (o *overtime) begins() <-chan struct{} {

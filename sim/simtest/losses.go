@@ -11,6 +11,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/testrun"
 )
 
 // riskCode turns an unsafe setting into its code: acks=1 into acks-1, and min.insync.replicas=1 into min-insync-replicas-1.
@@ -24,7 +25,7 @@ func (c *Cluster) judgeLosses(r *run.Result) {
 	}
 	text, permitted := "", ""
 	if slices.ContainsFunc(r.Risks, func(risk run.Risk) bool { return run.Allows(risk, r) }) {
-		permitted = permittedLoss
+		permitted = testrun.PermittedLoss
 	}
 	switch hasFailed := c.log.HasOwnFailure(); {
 	case r.OutsideModel:
@@ -53,7 +54,7 @@ func (c *Cluster) judgeLosses(r *run.Result) {
 			c.line("also unsafe, but not the cause of this loss: %v", risk)
 		}
 	}
-	loss, i := failure{Key: losslessKey, At: clock.Instant(r.Virtual), Text: text}, len(c.log.Fails)
+	loss, i := testrun.Failure{Key: testrun.LosslessKey, At: clock.Instant(r.Virtual), Text: text}, len(c.log.Fails)
 	if c.cfg.Lossless && r.Lost > 0 && c.seen.Broken != "" { // a check of outputs cannot hold without these records
 		i = 0
 	}
@@ -74,8 +75,8 @@ func (c *Cluster) surveyServices() {
 		}
 		for _, b := range c.saw.Tap.AckedBatches() {
 			if slices.Contains(s.Machines, b.Machine) {
-				c.seen.LostWrites = append(c.seen.LostWrites, xslices.Map(s.LostWrites(c.brokers), func(x service.Situation) lostWrites {
-					return lostWrites{Name: s.Name + ": " + x.Name, Round: x.Round.Shifted(clock.Ms(b.Sent.Milliseconds()))}
+				c.seen.LostWrites = append(c.seen.LostWrites, xslices.Map(s.LostWrites(c.brokers), func(x service.Situation) testrun.LostWrites {
+					return testrun.LostWrites{Name: s.Name + ": " + x.Name, Round: x.Round.Shifted(clock.Ms(b.Sent.Milliseconds()))}
 				})...)
 				break
 			}

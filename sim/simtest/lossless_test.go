@@ -15,6 +15,8 @@ import (
 	"trial/faults"
 	"trial/internal/service/search"
 	"trial/sim/cluster/plan"
+	"trial/sim/internal/driver"
+	"trial/sim/internal/testrun"
 )
 
 func lossless(set ...string) Config {
@@ -34,7 +36,7 @@ func produce(acks string) func(*Cluster) {
 }
 
 // firstFailure runs seeds as Run does, and returns the first one that fails.
-func firstFailure(t *testing.T, cfg Config, fn func(*Cluster)) (*executor, *search.Outcome) {
+func firstFailure(t *testing.T, cfg Config, fn func(*Cluster)) (*driver.Executor, *search.Outcome) {
 	t.Helper()
 	x := newRunner(t.Name(), cfg, fn).NewExecutor(t)
 	for seed := range uint64(20) {
@@ -64,7 +66,7 @@ func TestUnsafeSettingsLoseRecordsWithFewFaults(t *testing.T) {
 			x, found := firstFailure(t, row.cfg, produce(row.acks))
 			small, _, how := x.Shrink(found, x.RepeatWhole)
 			o := x.Repeat(small, "")
-			if o.Key() != losslessKey || len(o.Durability.Risks) != 1 || o.Durability.Risks[0].Setting != row.risk || how.Note != "" {
+			if o.Key() != testrun.LosslessKey || len(o.Durability.Risks) != 1 || o.Durability.Risks[0].Setting != row.risk || how.Note != "" {
 				t.Fatalf("failures %v, risks %v, %+v", o.Fails, o.Durability.Risks, how)
 			}
 			if diff := cmp.Diff(row.needs, small.Needs); diff != "" || len(small.Plan.Faults) > row.most {
@@ -73,7 +75,7 @@ func TestUnsafeSettingsLoseRecordsWithFewFaults(t *testing.T) {
 			for i, f := range small.Plan.Faults {
 				less := small
 				less.Plan.Faults = slices.Delete(slices.Clone(small.Plan.Faults), i, i+1)
-				if o := x.Repeat(less, ""); o.Key() == losslessKey {
+				if o := x.Repeat(less, ""); o.Key() == testrun.LosslessKey {
 					t.Errorf("it also fails without %v", f)
 				}
 			}
@@ -82,7 +84,7 @@ func TestUnsafeSettingsLoseRecordsWithFewFaults(t *testing.T) {
 }
 
 func TestAPassStatesItsMarginOrTheLossesThatItAllows(t *testing.T) {
-	pass := func(cfg Config) durabilityTotals {
+	pass := func(cfg Config) driver.DurabilityTotals {
 		cfg.Seeds = 2
 		r := newRunner(t.Name(), cfg, produce("all"))
 		r.NewExecutor(t).RunAll()
@@ -109,7 +111,7 @@ func TestNoSeedTurnsOffAFeature(t *testing.T) {
 
 // The test kills the eligible replica while the leader is down, so the leader returns without its records.
 func TestACrashOfTheTestBesideARandomOneIsNoFalseAlarm(t *testing.T) {
-	run := func(drawn string, own ...string) outcome {
+	run := func(drawn string, own ...string) testrun.Outcome {
 		cfg := lossless()
 		cfg.Plan = func(p *plan.Plan) {
 			p.Seed = 1
@@ -131,7 +133,7 @@ func TestACrashOfTheTestBesideARandomOneIsNoFalseAlarm(t *testing.T) {
 	if o := run("7.9s "+power, other); o.Key() != "" || !o.Result.OutsideModel {
 		t.Errorf("with one random crash: %v, %d records lost", o.Fails, o.Result.Lost)
 	}
-	if o := run("", power, other); o.Key() != losslessKey {
+	if o := run("", power, other); o.Key() != testrun.LosslessKey {
 		t.Errorf("with both crashes from the test: %v, %d records lost", o.Fails, o.Result.Lost)
 	}
 }
@@ -157,7 +159,7 @@ func TestADiskErrorDuringAStartCountsAsACrash(t *testing.T) {
 // n2 is stopped again while it waits for its old session to expire. Then n1 loses power.
 func TestAStopDuringAStartCountsAsACrash(t *testing.T) {
 	steps := []string{"4.5s stop n3 for 22s", "5s stop n2 for 0.5s", "11s stop n2 for 0.5s", "12s power n1 for 1s"}
-	run := func(drawn, own []string) outcome {
+	run := func(drawn, own []string) testrun.Outcome {
 		cfg := lossless()
 		cfg.Plan = func(p *plan.Plan) {
 			p.Seed, p.Brokers = 1, 4
@@ -181,7 +183,7 @@ func TestAStopDuringAStartCountsAsACrash(t *testing.T) {
 		t.Errorf("random faults: %v, %d records lost in %d power failures", o.Fails, o.Result.Lost, o.Result.Blackouts)
 	}
 	o := run(nil, steps)
-	if o.Key() != losslessKey || strings.Contains(o.Fails[0].Text, permittedLoss) {
+	if o.Key() != testrun.LosslessKey || strings.Contains(o.Fails[0].Text, testrun.PermittedLoss) {
 		t.Fatalf("the test's own faults: %v", o.Fails)
 	}
 	if w := o.Result.Weaknesses; len(w) == 0 || w[0].Kind != weakness.InterruptedStart || w[0].Ranges == nil {
@@ -230,7 +232,7 @@ func TestALaterChangeOfTheTopicHidesNothing(t *testing.T) {
 		c.Calm()
 		c.Must(c.DeleteTopic("orders"))
 	})
-	if o := ranOf(found); o.Key() != losslessKey || len(o.Durability.Risks) != 1 {
+	if o := driver.RanOf(found); o.Key() != testrun.LosslessKey || len(o.Durability.Risks) != 1 {
 		t.Errorf("with a deleted topic: %v, risks %v", o.Fails, o.Durability.Risks)
 	}
 	_, _, o := try(t, Config{Topics: []Topic{{Name: "orders"}}}, func(c *Cluster) error {
@@ -258,8 +260,8 @@ func TestOnlyTheCauseOfALossIsWanted(t *testing.T) {
 		c.Await(shop.Settled())
 	})
 	for text, want := range map[string]bool{"acks=1": true, plan.ELRFeature: false} {
-		if x.Config.WantFailure = text; (&ranOf(found).outcome).IsWanted(x.Config) != want {
-			t.Errorf("%q is wanted: %t, in %v", text, !want, ranOf(found).Fails)
+		if x.Config.WantFailure = text; (&driver.RanOf(found).Outcome).IsWanted(x.Config) != want {
+			t.Errorf("%q is wanted: %t, in %v", text, !want, driver.RanOf(found).Fails)
 		}
 	}
 }
@@ -276,8 +278,8 @@ func TestLostOffsetCommitsFail(t *testing.T) {
 		})
 		produce("all")(c)
 	})
-	o := ranOf(found)
-	if risks := o.Durability.Risks; o.Key() != losslessKey || len(risks) != 1 || !slices.Equal(risks[0].Topics, []string{"__consumer_offsets"}) {
+	o := driver.RanOf(found)
+	if risks := o.Durability.Risks; o.Key() != testrun.LosslessKey || len(risks) != 1 || !slices.Equal(risks[0].Topics, []string{"__consumer_offsets"}) {
 		t.Errorf("failures %v, risks %v", o.Fails, risks)
 	}
 }
@@ -286,7 +288,7 @@ func TestTheOnlyReplicaIsNotBlamedOnMinISR(t *testing.T) {
 	cfg := lossless()
 	cfg.Topics[0].Replicas = 1
 	x, found := firstFailure(t, cfg, produce("all"))
-	story := x.Traced(t, ranOf(found).In.attempt, artifacts{Story: true}).Story
+	story := x.Traced(t, driver.RanOf(found).In.Attempt, testrun.Artifacts{Story: true}).Story
 	if !strings.Contains(story, "replication factor of 1") || strings.Contains(story, plan.MinISR) {
 		t.Error(story)
 	}

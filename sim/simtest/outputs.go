@@ -8,6 +8,7 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/service/sequence"
 	"trial/internal/xslices"
+	"trial/sim/internal/testrun"
 )
 
 // A run can't start another one. So a run with suspect records only notes that it needs a reference (see promise.References). The
@@ -33,7 +34,7 @@ func (e *Effects) keepReference(of promise.Records) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.seen.Compared.Reference == nil {
-		c.seen.Compared.Reference = reference{}
+		c.seen.Compared.Reference = testrun.Reference{}
 	}
 	maps.Insert(found, maps.All(c.seen.Compared.Reference[e.name])) // of an earlier check with other records
 	c.seen.Compared.Reference[e.name] = found

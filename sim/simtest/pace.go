@@ -8,6 +8,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/internal/testconfig"
 )
 
 // The run without faults of Live measures the pace. The other runs get it with their input, so replay lines and stored failures
@@ -64,7 +65,7 @@ func (c *Cluster) limit() time.Duration {
 
 // ownLimit returns Config.Limit if the test has set it, and otherwise 0.
 func (c *Cluster) ownLimit() time.Duration {
-	if c.cfg.Limit == defaultLimit+c.situation.length() {
+	if c.cfg.Limit == testconfig.DefaultLimit+c.situation.length() {
 		return 0
 	}
 	return c.cfg.Limit

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/faults"
+	"trial/sim/internal/testrun"
 )
 
 // With the argument copierFlag the test binary is a program that copies orders to invoices.
@@ -51,7 +52,7 @@ func TestAProgramIsAService(t *testing.T) {
 		t.Skip("programs need Linux on amd64 or arm64")
 	}
 	exe, _ := os.Executable()
-	run := func(variable string) outcome {
+	run := func(variable string) testrun.Outcome {
 		return liveOutcome(t, Config{Topics: shopTopics}, func(c *LiveCluster) {
 			billed := c.Program("billing", 1, variable, exe, copierFlag, "{{brokers}}").Lines(`billed (\S+)`)
 			invoices := c.Topic("invoices", Field("order"))

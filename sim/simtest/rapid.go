@@ -5,18 +5,22 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/simtest/internal/property"
+	"trial/sim/internal/child"
+	"trial/sim/internal/driver"
+	"trial/sim/internal/gotest"
+	"trial/sim/internal/property"
+	"trial/sim/internal/testrun"
 )
 
 func init() {
 	property.Run = func(c property.Case) (property.Outcome, error) {
 		c.Test.Helper()
-		return runCase(testOfCase(&c))
+		return driver.Case(testOfCase(&c))
 	}
-	property.Wanted = wantedCase
+	property.Wanted = child.WantedCase
 }
 
-func testOfCase(c *property.Case) *test {
+func testOfCase(c *property.Case) *testrun.Test {
 	x := newTest(c.Test.Name(), c.Config.(Config).guided(), c.Function)
 	x.Case = c
 	return x
@@ -35,10 +39,10 @@ func (c *Cluster) beginCase() (end func()) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		if e.Skipped || e.Failure != "" { // rapid ends a function with a panic
-			c.log.Fails = slices.DeleteFunc(c.log.Fails, func(f failure) bool { return f.Key == panicKey+c.exit.at })
+			c.log.Fails = slices.DeleteFunc(c.log.Fails, func(f testrun.Failure) bool { return f.Key == testrun.PanicKey+c.exit.at })
 		}
 		if c.exit.panicked = nil; e.Failure != "" {
-			c.log.Fails = append(c.log.Fails, failure{Key: "rapid " + c.exit.at, At: c.now(), Text: strings.TrimSpace(e.Failure)})
+			c.log.Fails = append(c.log.Fails, testrun.Failure{Key: "rapid " + c.exit.at, At: c.now(), Text: strings.TrimSpace(e.Failure)})
 		}
 		c.seen.Draws, c.seen.Words, c.seen.DrawLog, c.seen.Discarded = e.Draws, e.Words, e.Output, e.Skipped && len(c.log.Fails) == 0
 		c.exit.skipped = c.exit.skipped || c.seen.Discarded
@@ -48,7 +52,7 @@ func (c *Cluster) beginCase() (end func()) {
 // withCleanups is the function of Run, followed by the cleanups that it gives to rapid. They may check that run.
 func (fn steppedFunction) withCleanups(c *Cluster) error {
 	if r := c.test; r.Case != nil {
-		take := laterCleanups(r.Case.Rapid)
+		take := gotest.LaterCleanups(r.Case.Rapid)
 		defer func() {
 			for _, f := range take() {
 				defer f()
@@ -71,5 +75,5 @@ func (fn steppedFunction) withCleanups(c *Cluster) error {
 // also allows only eight seconds per run, and warns about slower ones. Prefer Live with Config.RandomSeeds and SIM_RUNS=10m.
 func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
 	f.Helper()
-	fuzzTest(f, newTest(f.Name(), cfg.guided(), fn))
+	driver.Fuzz(f, newTest(f.Name(), cfg.guided(), fn))
 }

@@ -19,7 +19,9 @@ import (
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim"
-	"trial/sim/simtest/internal/memory"
+	"trial/sim/internal/memory"
+	"trial/sim/internal/testrun"
+	"trial/sim/internal/usercode"
 )
 
 // In Run, package time gives virtual time to the test function and the services, wherever they call it. Its calls into the runtime
@@ -170,7 +172,7 @@ func (k *runClock) fireTimers() {
 }
 
 func realClockGap(at, callee, how string) verdict.Shortfall {
-	return verdict.Shortfall{Subject: realClock, Text: fmt.Sprintf("%s calls %s %s, which gets the real clock in simtest.Run, so faults "+
+	return verdict.Shortfall{Subject: testrun.RealClock, Text: fmt.Sprintf("%s calls %s %s, which gets the real clock in simtest.Run, so faults "+
 		"and waits take no time for that code. Use Cluster.Now and Process.Sleep, or simtest.Live", at, callee, how)}
 }
 
@@ -180,8 +182,8 @@ func (c *Cluster) noteRealClock(how string) {
 		return
 	}
 	r := c.test
-	caller := xslices.Find(callers(), func(f *frame) bool {
-		return !r.IsHarness(*f) && packagePath(f.Fn) != "time" && packagePath(f.Fn) != "context"
+	caller := xslices.Find(usercode.Callers(), func(f *usercode.Frame) bool {
+		return !r.IsHarness(*f) && usercode.PackagePath(f.Fn) != "time" && usercode.PackagePath(f.Fn) != "context"
 	})
 	if caller != nil && r.OriginOf(caller.Fn, caller.File) >= memory.Library {
 		at, callee := r.CallOfUser()
@@ -195,16 +197,16 @@ var clockReaders = []string{"time.Now", "time.Since", "time.Until", "time.NewTim
 var clockCalls sync.Map // the results of findRealClock
 
 // findRealClock is for platforms where the clock stays real. It follows the direct calls of a service through the user's code.
-func findRealClock(r userCode, main any) *verdict.Shortfall {
+func findRealClock(r usercode.Code, main any) *verdict.Shortfall {
 	key := reflect.ValueOf(main).Pointer()
 	gap, known := clockCalls.Load(key)
 	if known {
 		return gap.(*verdict.Shortfall)
 	}
-	frameAt := func(pc uintptr) frame {
+	frameAt := func(pc uintptr) usercode.Frame {
 		f := runtime.FuncForPC(pc)
 		file, line := f.FileLine(pc)
-		return frame{Fn: f.Name(), File: file, Line: fmt.Sprint(line)}
+		return usercode.Frame{Fn: f.Name(), File: file, Line: fmt.Sprint(line)}
 	}
 	var found *verdict.Shortfall
 	for c := range process.CallsFrom(main, func(f *runtime.Func) bool { return r.Owns(frameAt(f.Entry())) && !r.IsHarness(frameAt(f.Entry())) }) {

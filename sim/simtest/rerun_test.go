@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"trial/internal/service/baseline"
+	"trial/sim/internal/testrun"
 )
 
 // killedAfterItsCommit commits one record without its output, and is killed a second later. With retries it would have written the
@@ -47,7 +48,7 @@ func TestARerunWithoutTheKillSettlesTheCause(t *testing.T) {
 		if !first.FirstLoss.NeedsRerun() || first.Told.CauseCode != "" {
 			t.Fatalf("one run cannot show the cause: %v", first.Fails)
 		}
-		o := r.Explained(a, first, func(a attempt) outcome { return r.Repeat(a, "") })
+		o := r.Explained(a, first, func(a testrun.Attempt) testrun.Outcome { return r.Repeat(a, "") })
 		if isEarly := o.Told.CauseCode == "commit-before-work"; isEarly != retries {
 			t.Errorf("with retries=%v: %v", retries, o.Fails)
 		}

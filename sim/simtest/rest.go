@@ -5,6 +5,7 @@ import (
 
 	"trial/internal/service/promise"
 	"trial/sim/bubble"
+	"trial/sim/internal/testrun"
 )
 
 // hosted is a service of Run or of Live, or a Program.
@@ -17,7 +18,7 @@ type hosted interface {
 // NoCrashLoop watches the services for three virtual minutes, and fails the test if an instance keeps crashing after
 // Calm.
 func (c *Cluster) NoCrashLoop() {
-	c.book(claimOf(ofPromise, c.where()+": NoCrashLoop", len(c.hosted()) > 0, "the test runs no service; start one first"))
+	c.book(testrun.ClaimOf(testrun.OfPromise, c.where()+": NoCrashLoop", len(c.hosted()) > 0, "the test runs no service; start one first"))
 	c.rests(promise.NoCrashLoop)
 }
 

@@ -19,6 +19,11 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/child"
+	"trial/sim/internal/driver"
+	"trial/sim/internal/gotest"
+	"trial/sim/internal/testconfig"
+	"trial/sim/internal/testrun"
 )
 
 // Function is the type of a test function. If it returns an error, the run fails.
@@ -41,12 +46,12 @@ type Function interface {
 func Run[F Function](t *testing.T, cfg Config, fn F) {
 	t.Helper()
 	defer lessgc.Borrow()()
-	runTest(t, newTest(t.Name(), cfg, fn))
+	driver.Test(t, newTest(t.Name(), cfg, fn))
 }
 
 // newTest returns the test for a Function or a LiveFunction. Its caller's caller is the user's code.
-func newTest(name string, cfg Config, fn any) *test {
-	x := &test{Name: name}
+func newTest(name string, cfg Config, fn any) *testrun.Test {
+	x := &testrun.Test{Name: name}
 	switch f := fn.(type) {
 	case func(*Cluster):
 		x.Function = steppedFunction(func(c *Cluster) error { f(c); return nil })
@@ -58,7 +63,7 @@ func newTest(name string, cfg Config, fn any) *test {
 		x.Function = liveFunction(func(c *Cluster) error { return f(&LiveCluster{c}) })
 	}
 	_, isLive := x.Function.(liveFunction)
-	if x.Config = cfg.internal().WithDefaults(isLive); debugged() { // a breakpoint stops virtual time
+	if x.Config = cfg.internal().WithDefaults(isLive); child.Debugged() { // a breakpoint stops virtual time
 		x.Config.Patience = 1000 * time.Hour
 	}
 	file, _ := runtime.FuncForPC(reflect.ValueOf(fn).Pointer()).FileLine(reflect.ValueOf(fn).Pointer())
@@ -70,12 +75,14 @@ func newTest(name string, cfg Config, fn any) *test {
 // steppedFunction is the test function of Run.
 type steppedFunction func(*Cluster) error
 
-func (steppedFunction) TakeMessages(t testing.TB) (undo func()) { return divertMessages(t, takeInRun) }
+func (steppedFunction) TakeMessages(t testing.TB) (undo func()) {
+	return gotest.DivertMessages(t, takeInRun)
+}
 
 // Play gives the run a goroutine, so that Fatalf can end the function. The supervisor of another engine needs the whole
 // run on that one goroutine.
-func (fn steppedFunction) Play(_ testing.TB, r *test, a attempt, h hooks) {
-	var o outcome
+func (fn steppedFunction) Play(_ testing.TB, r *testrun.Test, a testrun.Attempt, h testrun.Hooks) {
+	var o testrun.Outcome
 	c, done := newCluster(r, a, h), make(chan struct{})
 	hasFailed := func() bool { return r.TB != nil && !r.Config.IsParallel() && r.TB.Failed() }
 	hadFailed := hasFailed()
@@ -108,15 +115,15 @@ func (fn steppedFunction) Play(_ testing.TB, r *test, a attempt, h hooks) {
 		return
 	}
 	if o.Key() == "" && !hadFailed && hasFailed() { // it stays failed, so no other run can show this
-		o.Fails = []failure{{Key: failedT, At: unknown, Text: "the test failed in this run, through t.Fail, a subtest or a data race"}}
+		o.Fails = []testrun.Failure{{Key: testrun.FailedT, At: testrun.UnknownTime, Text: "the test failed in this run, through t.Fail, a subtest or a data race"}}
 	}
 	h.Done(o)
 }
 
 // open starts the simulation of a run of Run.
-func (c *Cluster) open(a attempt, opts run.RunOptions) {
+func (c *Cluster) open(a testrun.Attempt, opts run.RunOptions) {
 	var p plan.Plan
-	p, c.clientFaults.list = splitFaults(a.Plan)
+	p, c.clientFaults.list = testconfig.SplitFaults(a.Plan)
 	c.stage = run.Open(p, opts)
 	c.park()
 	run.TapClients(c.stage)
@@ -133,8 +140,8 @@ func (c *Cluster) open(a attempt, opts run.RunOptions) {
 }
 
 // finish ends a run of Run.
-func (c *Cluster) finish() outcome {
-	o := outcome{Panicked: c.exit.panicked, Aims: c.aims()}
+func (c *Cluster) finish() testrun.Outcome {
+	o := testrun.Outcome{Panicked: c.exit.panicked, Aims: c.aims()}
 	if c.steps != nil {
 		o.Pairs = c.steps.Pairs
 	}
@@ -144,7 +151,7 @@ func (c *Cluster) finish() outcome {
 	c.halted = true
 	if c.exit.skipped && len(c.log.Fails) == 0 {
 		c.stage.Abandon()
-		return outcome{Output: c.exit.skipText, seen: seen{Skipped: true, Draws: c.seen.Draws, Discarded: c.seen.Discarded}}
+		return testrun.Outcome{Output: c.exit.skipText, Seen: testrun.Seen{Skipped: true, Draws: c.seen.Draws, Discarded: c.seen.Discarded}}
 	} else if c.stepping || len(c.log.Fails) > 0 && c.log.Fails[0].Key == c.attempt.EndsAt { // the first means that the function has ended inside an event
 		c.stage.Abandon()
 	} else if c.attempt.SkipsFinalChecks && c.log.Script.Count == 0 && c.stage.Err() == nil {
@@ -166,15 +173,15 @@ func (c *Cluster) finish() outcome {
 	if gap := c.realClock.Load(); gap != nil && len(c.services) > 0 {
 		c.seen.Gaps = append(c.seen.Gaps, *gap)
 	}
-	o.journal, o.seen = c.log, c.seen
+	o.Journal, o.Seen = c.log, c.seen
 	return o
 }
 
 // newCluster returns the cluster of a run, without its simulation.
-func newCluster(r *test, a attempt, h hooks) *Cluster {
+func newCluster(r *testrun.Test, a testrun.Attempt, h testrun.Hooks) *Cluster {
 	return &Cluster{
-		test: r, cfg: r.Config, attempt: a, sink: h.Note, seen: seen{Screened: a.Screened}, brokers: a.Plan.BrokerNames(),
-		topicNames: xslices.Map(r.Config.Topics, func(t topicConfig) string { return t.Name }),
+		test: r, cfg: r.Config, attempt: a, sink: h.Note, seen: testrun.Seen{Screened: a.Screened}, brokers: a.Plan.BrokerNames(),
+		topicNames: xslices.Map(r.Config.Topics, func(t testconfig.Topic) string { return t.Name }),
 		rng:        rand.New(rand.NewPCG(a.Plan.Seed, 1)), waiting: map[string]string{}, replicas: map[string]*replica{},
 	}
 }
@@ -183,14 +190,14 @@ func newCluster(r *test, a attempt, h hooks) *Cluster {
 // the first fault.
 func (c *Cluster) form() {
 	ready := Condition{holds: func(c *Cluster) bool { return c.stage.Ready() }}
-	err := c.until("", formingFor, func() bool { return c.hold([]Condition{ready}) })
+	err := c.until("", testrun.FormingFor, func() bool { return c.hold([]Condition{ready}) })
 	seesTopics := c.cfg.Engine == nil // the run may learn of another engine's topics later
 	if err == nil && seesTopics || c.ended() != nil {
 		return
 	}
 	allLed := run.AllLed(c.stage)
 	led := Condition{holds: func(*Cluster) bool { return allLed() }}
-	err = c.until("every topic created, with a leader for each partition", formingLimit, func() bool { return c.hold([]Condition{led}) })
+	err = c.until("every topic created, with a leader for each partition", testrun.FormingLimit, func() bool { return c.hold([]Condition{led}) })
 	if err != nil && c.ended() == nil {
 		c.fail("forming", "%v", err)
 	}
@@ -216,7 +223,7 @@ func (c *Cluster) play(fn func(*Cluster) error) {
 	c.seen.Complete = err == nil
 	c.mu.Unlock()
 	if err != nil {
-		c.failed(failure{Key: "returned error", At: c.now(), Text: "the function returned: " + err.Error()})
+		c.failed(testrun.Failure{Key: "returned error", At: c.now(), Text: "the function returned: " + err.Error()})
 		return
 	}
 	if c.live != nil && !c.Failed() {
@@ -235,7 +242,7 @@ func (c *Cluster) panicked(p any) {
 // ending records how the function ended.
 func (c *Cluster) ending() {
 	if e := &c.exit; e.panicked != nil {
-		c.failed(failure{Key: panicKey + e.at, At: c.now(), Text: fmt.Sprintf("%s: panic: %v", e.at, e.panicked)})
+		c.failed(testrun.Failure{Key: testrun.PanicKey + e.at, At: c.now(), Text: fmt.Sprintf("%s: panic: %v", e.at, e.panicked)})
 	}
 }
 
@@ -246,25 +253,25 @@ func (c *Cluster) verdict(r *run.Result) {
 	c.noteUnfired()
 	c.seen.SkippedShares = c.saw.SkippedShares()
 	c.noteWeaknesses(r.Weaknesses)
-	c.seen.Durability = durability{Margin: r.Margin, Risks: r.Risks, Lost: r.Lost > 0 || len(r.LossesIn) > 0}
+	c.seen.Durability = testrun.Durability{Margin: r.Margin, Risks: r.Risks, Lost: r.Lost > 0 || len(r.LossesIn) > 0}
 	onlyLost := r.First() == run.LossRule
 	switch {
 	case r.Verdict == run.Empty, r.Verdict == run.Exhausted && len(c.log.Fails) > 0: // a loop leaves a long history
 	case len(r.Violations) > 0 && !onlyLost:
 		v := r.Violations[0]
 		c.seen.BreaksRule = true
-		f := failure{Key: v.Rule, At: v.At, Text: fmt.Sprintf("rule %s: %s", checks.RuleTitle(v.Rule), c.named(v.Reason))}
-		if v.Rule == panicRule && c.cfg.Engine != nil {
+		f := testrun.Failure{Key: v.Rule, At: v.At, Text: fmt.Sprintf("rule %s: %s", checks.RuleTitle(v.Rule), c.named(v.Reason))}
+		if v.Rule == testrun.PanicRule && c.cfg.Engine != nil {
 			f.Text += "\n  " + strings.Join(v.Events, "\n  ") // its stack
 		}
 		// A violation from before the function failed comes first.
-		i := slices.IndexFunc(c.log.Fails, func(f failure) bool { return f.At > v.At })
+		i := slices.IndexFunc(c.log.Fails, func(f testrun.Failure) bool { return f.At > v.At })
 		if i < 0 {
 			i = len(c.log.Fails)
 		}
 		c.log.Fails = slices.Insert(c.log.Fails, i, f)
 	case r.Failed() && !onlyLost:
-		c.log.Fails = append(c.log.Fails, failure{Key: string(r.Verdict), At: at, Text: string(r.Verdict) + ": " + r.Note})
+		c.log.Fails = append(c.log.Fails, testrun.Failure{Key: string(r.Verdict), At: at, Text: string(r.Verdict) + ": " + r.Note})
 	default:
 		c.judgeLosses(r)
 	}

@@ -8,6 +8,7 @@ import (
 	"trial/internal/report/explain"
 	"trial/internal/report/recording"
 	"trial/internal/service/ledger"
+	"trial/sim/internal/testrun"
 )
 
 // The maximum number of event lines in a failure report of Run: for a violated rule, and for a lost record.
@@ -17,10 +18,10 @@ const (
 )
 
 // runStory tells what led to the violation of a rule, or how a record was lost within what the configuration allows.
-func (c *Cluster) runStory(o *outcome, rec *recording.Recording) string {
+func (c *Cluster) runStory(o *testrun.Outcome, rec *recording.Recording) string {
 	v := rec.Result.Violations
-	rule := len(v) > 0 && v[0].Rule != panicRule && slices.ContainsFunc(o.Fails, func(f failure) bool { return f.Key == v[0].Rule })
-	lost := slices.IndexFunc(o.Fails, func(f failure) bool { return f.Key == losslessKey })
+	rule := len(v) > 0 && v[0].Rule != testrun.PanicRule && slices.ContainsFunc(o.Fails, func(f testrun.Failure) bool { return f.Key == v[0].Rule })
+	lost := slices.IndexFunc(o.Fails, func(f testrun.Failure) bool { return f.Key == testrun.LosslessKey })
 	if !rule && (lost < 0 || rec.Result.Lost == 0) {
 		return ""
 	}

@@ -12,7 +12,10 @@ import (
 	"trial/internal/traceback"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/simtest/internal/memory"
+	"trial/sim/internal/coroutine"
+	"trial/sim/internal/memory"
+	"trial/sim/internal/testrun"
+	"trial/sim/internal/usercode"
 )
 
 // scope is the test function or a service's process in Run, with all goroutines that it starts. Through it, a call of time.Now,
@@ -61,7 +64,7 @@ func (c *Cluster) checkGoroutine() {
 		return
 	}
 	if s := currentScope(); s != nil && s.machine != "" && !s.isMain() {
-		c.failed(failure{Key: unsimulated, At: unknown, Text: fmt.Sprintf("%s: %s called simtest from a goroutine that it started, as errgroup does. "+
+		c.failed(testrun.Failure{Key: testrun.Unsimulated, At: testrun.UnknownTime, Text: fmt.Sprintf("%s: %s called simtest from a goroutine that it started, as errgroup does. "+
 			"In Run, a service has a single goroutine; test concurrent code with simtest.Live", c.where(), s.machine)})
 		c.stop()
 	}
@@ -81,9 +84,9 @@ func beforeExit(code int) {
 }
 
 // frozen returns the failure of a scope that has kept virtual time from passing, and its goroutine.
-func (s *scope) frozen() (failure, goroutine) {
-	g := *cmp.Or(xslices.Find(allStacks(), func(g *goroutine) bool { return g.ID == s.number }), &goroutine{})
-	f := failure{Key: frozenKey, At: unknown, Text: fmt.Sprintf("virtual time has stopped: %s did not call a blocking simtest method for %v of real time (%s). "+
+func (s *scope) frozen() (testrun.Failure, usercode.Goroutine) {
+	g := *cmp.Or(xslices.Find(usercode.AllStacks(), func(g *usercode.Goroutine) bool { return g.ID == s.number }), &usercode.Goroutine{})
+	f := testrun.Failure{Key: testrun.FrozenKey, At: testrun.UnknownTime, Text: fmt.Sprintf("virtual time has stopped: %s did not call a blocking simtest method for %v of real time (%s). "+
 		"In Run, code must not wait for a channel, a lock or time.Sleep; use Process.Sleep or Await, or simtest.Live. If it is only slow, raise Config.Patience",
 		s.name(), s.c.cfg.Patience, g.Status())}
 	s.c.test.Place(&f, g)
@@ -91,24 +94,24 @@ func (s *scope) frozen() (failure, goroutine) {
 }
 
 // awaitRun waits until done is closed, unless the test function blocks on a channel or a lock. It may compute or do I/O for any time.
-func (c *Cluster) awaitRun(done <-chan struct{}) (blocked *outcome) {
+func (c *Cluster) awaitRun(done <-chan struct{}) (blocked *testrun.Outcome) {
 	progress := func() int64 {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		return int64(len(c.log.Script.Calls))
 	}
-	for range stalls(done, c.cfg.Patience, progress) {
+	for range coroutine.Stalls(done, c.cfg.Patience, progress) {
 		s := c.scope.Load()
 		if s == nil {
 			continue
 		}
 		f, g := s.frozen()
-		waiter := xslices.Find(g.Frames, func(f *frame) bool { return c.test.OriginOf(f.Fn, f.File) != memory.Standard })
+		waiter := xslices.Find(g.Frames, func(f *usercode.Frame) bool { return c.test.OriginOf(f.Fn, f.File) != memory.Standard })
 		if (g.WaitsForChannel() || g.WaitsForLock()) && waiter != nil && c.test.OriginOf(waiter.Fn, waiter.File) != memory.Simulator {
 			c.failed(f)
 			c.mu.Lock()
 			defer c.mu.Unlock()
-			return &outcome{journal: journal{Fails: slices.Clone(c.log.Fails), Script: c.log.Script, Lines: c.log.Lines}}
+			return &testrun.Outcome{Journal: testrun.Journal{Fails: slices.Clone(c.log.Fails), Script: c.log.Script, Lines: c.log.Lines}}
 		}
 	}
 	return nil

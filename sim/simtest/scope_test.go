@@ -11,10 +11,13 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"trial/sim/internal/driver"
+	"trial/sim/internal/testrun"
 )
 
 // inService returns the outcome of a run whose service calls main once.
-func inService(t *testing.T, main func(c *Cluster, p *Process)) (*runner, outcome) {
+func inService(t *testing.T, main func(c *Cluster, p *Process)) (*driver.Runner, testrun.Outcome) {
 	t.Helper()
 	r, _, o := try(t, Config{Topics: orders, Brokers: 1, Idle: true}, withError(func(c *Cluster) {
 		c.Service("app", 1, func(p *Process) error { main(c, p); return nil })
@@ -118,10 +121,10 @@ func TestDirectCallsOfTheClockAreFoundWithoutARun(t *testing.T) {
 		t.Skip("unknown instructions")
 	}
 	r, _ := inService(t, func(*Cluster, *Process) {})
-	if gap := findRealClock(r.userCode, func() { log.Print(uptime()) }); gap == nil || !strings.Contains(gap.Text, " calls time.Since ") {
+	if gap := findRealClock(r.Code, func() { log.Print(uptime()) }); gap == nil || !strings.Contains(gap.Text, " calls time.Since ") {
 		t.Errorf("the gap is %v", gap)
 	}
-	if gap := findRealClock(r.userCode, func(p *Process) { log.Print(); p.Sleep(1) }); gap != nil {
+	if gap := findRealClock(r.Code, func(p *Process) { log.Print(); p.Sleep(1) }); gap != nil {
 		t.Errorf("the gap is %v", gap)
 	}
 }
@@ -161,7 +164,7 @@ func TestAServiceHasOneGoroutine(t *testing.T) {
 		}
 		wg.Wait()
 	})
-	if o.Key() != unsimulated || !regexp.MustCompile(`^scope_test.go:\d+: app-1 `).MatchString(o.Fails[0].Text) {
+	if o.Key() != testrun.Unsimulated || !regexp.MustCompile(`^scope_test.go:\d+: app-1 `).MatchString(o.Fails[0].Text) {
 		t.Error(o.Fails)
 	}
 }
@@ -169,7 +172,7 @@ func TestAServiceHasOneGoroutine(t *testing.T) {
 func TestAFunctionThatBlocksFails(t *testing.T) {
 	cfg := Config{Topics: orders, Brokers: 1, Idle: true, Patience: 10 * time.Millisecond}
 	_, _, o := try(t, cfg, withError(func(*Cluster) { <-make(chan int) }))
-	if !o.EndsTest() || !strings.HasPrefix(o.Key(), frozenKey+" scope_test.go:") {
+	if !o.EndsTest() || !strings.HasPrefix(o.Key(), testrun.FrozenKey+" scope_test.go:") {
 		t.Error(o.Fails)
 	}
 	if _, _, o := try(t, cfg, withError(func(*Cluster) { time.Sleep(50 * time.Millisecond) })); o.Key() != "" {

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"trial/sim/cluster/run"
+	"trial/sim/internal/driver"
+	"trial/sim/internal/testrun"
 )
 
 var screenedConfig = Config{Topics: []Topic{{Name: "orders", Partitions: 3}}, Set: map[string]string{"min.insync.replicas": "2"}, Faults: Everywhere, Lossless: true}
@@ -36,7 +38,7 @@ func TestASeedHasFewEventsAndAllocations(t *testing.T) {
 	runtime.ReadMemStats(&before)
 	var events uint64
 	for seed := range uint64(seeds) {
-		a := r.InputOf(seed).attempt
+		a := r.InputOf(seed).Attempt
 		a.Screened = true
 		o := r.Repeat(a, "")
 		if events += uint64(o.Result.Events); o.Key() != "" {
@@ -51,14 +53,14 @@ func TestASeedHasFewEventsAndAllocations(t *testing.T) {
 
 func TestScreeningSkipsOnlyTheRulesAboutBrokers(t *testing.T) {
 	r := newRunner(t.Name(), screenedConfig, billOrders)
-	a := r.InputOf(1).attempt
+	a := r.InputOf(1).Attempt
 	full := r.Repeat(a, "")
 	a.Screened = true
 	screened := r.Repeat(a, "")
-	if why := differ(&full, &screened); why != "" {
+	if why := testrun.Differ(&full, &screened); why != "" {
 		t.Error(why)
 	}
-	evaluated := func(o *outcome) map[string]int64 {
+	evaluated := func(o *testrun.Outcome) map[string]int64 {
 		counts := map[string]int64{}
 		for _, e := range o.Result.Evaluations {
 			counts[e.Rule] = e.Evaluated
@@ -90,8 +92,8 @@ func TestASuspiciousSeedIsRepeatedWithAllRules(t *testing.T) {
 			send(c)
 			x.end(c)
 		}).NewExecutor(t)
-		got := &ran{In: e.InputOf(1)}
-		e.RunAndCompare(got, got.In.attempt)
+		got := &driver.Ran{In: e.InputOf(1)}
+		e.RunAndCompare(got, got.In.Attempt)
 		if runs != x.runs || got.Screened != (runs == 1) || got.Differs != "" {
 			t.Errorf("%s: %d runs, screened: %v %s", name, runs, got.Screened, got.Differs)
 		}

@@ -15,6 +15,7 @@ import (
 	"trial/internal/wiretap"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
+	"trial/sim/internal/testrun"
 )
 
 // InSendOrder fails the test if a topic has two records with the same producer, key and partition in another order than
@@ -50,7 +51,7 @@ func (c *Cluster) InSendOrder(topic string) {
 		}
 	}
 	name := c.claimName("InSendOrder of " + topic)
-	x := claimOf(ofPromise, name, checked > 0, "no producer wrote two records with the same key to "+topic+"; send several with each key")
+	x := testrun.ClaimOf(testrun.OfPromise, name, checked > 0, "no producer wrote two records with the same key to "+topic+"; send several with each key")
 	x.Records = coverage.Records{Checked: checked}
 	if checked > 0 || !c.cfg.Idle {
 		c.book(x)

@@ -11,6 +11,7 @@ import (
 	"trial/clock"
 	"trial/internal/service/coverage"
 	"trial/sim/cluster/scripted"
+	"trial/sim/internal/testrun"
 )
 
 func withoutIdempotence(cfg *client.ProducerConfig) { cfg.EnableIdempotence = false }
@@ -34,7 +35,7 @@ func overtake(options ...func(*client.ProducerConfig)) func(*Cluster) error {
 func TestARetryThatIsOvertakenBreaksTheSendOrder(t *testing.T) {
 	cfg := Config{Brokers: 1, Topics: []Topic{{Name: "orders"}}}
 	_, _, o := try(t, cfg, overtake())
-	if o.Key() != "" || !slices.ContainsFunc(o.Claims, func(x claim) bool { return x.Records == coverage.Records{Checked: 3} }) {
+	if o.Key() != "" || !slices.ContainsFunc(o.Claims, func(x testrun.Claim) bool { return x.Records == coverage.Records{Checked: 3} }) {
 		t.Errorf("an idempotent producer: %v, %+v", o.Fails, o.Claims)
 	}
 	_, _, o = try(t, cfg, overtake(withoutIdempotence))

@@ -11,6 +11,7 @@ import (
 	"trial/internal/program/clientlink"
 	"trial/sim/bubble"
 	"trial/sim/cluster/scripted"
+	"trial/sim/internal/aiming"
 )
 
 // Service runs your code on simulated clients. Each instance gets its own machine: Service("payments", 3, main) starts
@@ -48,7 +49,7 @@ func (c *Cluster) Service(name string, replicas int, main func(p *Process) error
 		s.machines = append(s.machines, m.name)
 	}
 	if c.services = append(c.services, s); c.clock == nil {
-		c.realClock.CompareAndSwap(nil, findRealClock(c.test.userCode, main))
+		c.realClock.CompareAndSwap(nil, findRealClock(c.test.Code, main))
 	}
 	c.beginClientFaults()
 }
@@ -72,7 +73,7 @@ type replica struct {
 	service *simulatedService
 	name    string
 	backOff clientlink.BackOff
-	trail   trail
+	trail   aiming.Trail
 }
 
 // Process is one instance of a [Cluster.Service], from its start until it exits or is killed. Its clients end with it.

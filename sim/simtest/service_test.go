@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"trial/sim/internal/testrun"
 )
 
 // failureOf returns the first failure of a run without random faults, or "".
@@ -91,7 +93,7 @@ func TestAServiceThatBlocksIsNamed(t *testing.T) {
 		c.Service("app", 1, func(*Process) error { select {} })
 		c.RunFor(time.Second)
 	}))
-	if !o.EndsTest() || !strings.HasPrefix(o.Key(), frozenKey+" service_test.go:") || !strings.Contains(o.Fails[0].Text, "app-1 ") {
+	if !o.EndsTest() || !strings.HasPrefix(o.Key(), testrun.FrozenKey+" service_test.go:") || !strings.Contains(o.Fails[0].Text, "app-1 ") {
 		t.Error(o.Fails)
 	}
 }
@@ -210,7 +212,7 @@ func TestWhichClientsRandomFaultsHit(t *testing.T) {
 		if o.Key() != "" {
 			t.Errorf("%s: %v", f, o.Fails)
 		}
-		return len(o.Script.Tally.Of(ofClients)) > 0
+		return len(o.Script.Tally.Of(testrun.OfClients)) > 0
 	}
 	member := func(c *Cluster) { c.GroupConsumer("a", "g", "orders") }
 	service := func(c *Cluster) {

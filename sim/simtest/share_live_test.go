@@ -9,11 +9,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/internal/service/promise"
+	"trial/sim/internal/testrun"
 )
 
 // shipping sends ten orders, and then lets franz-go work on them in a share group. It gives the order 7 an acknowledgement other
 // than accept.
-func shipping(t *testing.T, set map[string]string, seventh kgo.AckStatus, check func(*LiveCluster, *Effects)) (outcome, *promise.Failure) {
+func shipping(t *testing.T, set map[string]string, seventh kgo.AckStatus, check func(*LiveCluster, *Effects)) (testrun.Outcome, *promise.Failure) {
 	cfg := Config{Topics: []Topic{{Name: "orders"}, {Name: "dlq.orders"}}, Groups: []Group{{Name: "shipping", Set: set}}, Brokers: 1}
 	return liveViolation(t, cfg, func(c *LiveCluster) {
 		shop, labels := c.Producer("shop"), c.Effects("labels")

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+
+	"trial/sim/internal/driver"
 )
 
 // docs/reference/go.md links to this test.
@@ -46,7 +48,7 @@ func TestAFailureNamesTheRecordsThatAShareGroupSkipped(t *testing.T) {
 			c.RunFor(20 * time.Second)
 			return fmt.Errorf("it got %d", len(w.Records()))
 		})
-		report := r.Describe(a, &o, &o, shrinking{})
+		report := r.Describe(a, &o, &o, driver.Shrinking{})
 		if skips := groups == nil; strings.Contains(report, "it got 0") != skips || strings.Contains(report, "share.auto.offset.reset=earliest") != skips {
 			t.Errorf("with the groups %v:\n%s", groups, report)
 		}

@@ -5,6 +5,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"trial/sim/internal/driver"
+	"trial/sim/internal/testrun"
 )
 
 func TestTheReplayLineHasTheShrunkAttempt(t *testing.T) {
@@ -12,15 +15,15 @@ func TestTheReplayLineHasTheShrunkAttempt(t *testing.T) {
 	must(t, err)
 	milder := p.Faults[9]
 	milder.At++
-	for _, a := range []attempt{
+	for _, a := range []testrun.Attempt{
 		{},
-		{Skip: []int{1, 3}, Sizes: []size{{What: "count 2", N: 10}, {What: "replicas payments", N: 1}}, InOrder: true, Needs: []string{"a.b", "orders:c"}},
+		{Skip: []int{1, 3}, Sizes: []testrun.Size{{What: "count 2", N: 10}, {What: "replicas payments", N: 1}}, InOrder: true, Needs: []string{"a.b", "orders:c"}},
 	} {
 		for _, kept := range []int{0, 2, 9} {
 			a.Plan = p.Clone()
 			a.Plan.Faults = slices.Concat(p.Faults[:kept], p.Faults[9:10], p.Faults[len(p.Faults)-kept/2:])
 			a.Plan.Faults[kept] = milder
-			text, b := a.Shrunk(), attempt{Plan: p}
+			text, b := a.Shrunk(), testrun.Attempt{Plan: p}
 			must(t, b.ApplyShrunk(text))
 			if b.Text("") != a.Text("") || !slices.Equal(b.Needs, a.Needs) {
 				t.Errorf("%q gives\n%s\ninstead of\n%s", text, b.Text(""), a.Text(""))
@@ -28,7 +31,7 @@ func TestTheReplayLineHasTheShrunkAttempt(t *testing.T) {
 		}
 	}
 	for _, wrong := range []string{"keep 2-4", "1s explode n1", "replicas 1", "1s kill n9 for 1s"} {
-		if b := (attempt{Plan: p}); b.ApplyShrunk(wrong) == nil {
+		if b := (testrun.Attempt{Plan: p}); b.ApplyShrunk(wrong) == nil {
 			t.Errorf("%q is accepted", wrong)
 		}
 	}
@@ -44,15 +47,15 @@ func TestShrinkingSaysThatItHasReachedALimit(t *testing.T) {
 	}
 }
 
-func shrinkRun(t *testing.T, r *runner, a attempt, o outcome) (attempt, shrinking) {
-	x, in := r.NewExecutor(t), input{attempt: a}
-	small, _, how := x.Shrink(x.Judged(in.Planned(), &ran{In: in, outcome: o}), x.RepeatWhole)
+func shrinkRun(t *testing.T, r *driver.Runner, a testrun.Attempt, o testrun.Outcome) (testrun.Attempt, driver.Shrinking) {
+	x, in := r.NewExecutor(t), driver.Input{Attempt: a}
+	small, _, how := x.Shrink(x.Judged(in.Planned(), &driver.Ran{In: in, Outcome: o}), x.RepeatWhole)
 	return small, how
 }
 
 func TestAReplayHasThePace(t *testing.T) {
-	var a attempt
-	err := a.ApplyPart(attempt{Pace: 2 * time.Minute}.Shrunk())
+	var a testrun.Attempt
+	err := a.ApplyPart(testrun.Attempt{Pace: 2 * time.Minute}.Shrunk())
 	if err != nil || a.Pace != 2*time.Minute || a.ApplyPart("pace -1s") == nil {
 		t.Errorf("%v, %v", a.Pace, err)
 	}

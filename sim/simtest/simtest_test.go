@@ -17,7 +17,11 @@ import (
 	"trial/client"
 	"trial/faults"
 	"trial/sim/cluster/plan"
+	"trial/sim/internal/child"
+	"trial/sim/internal/driver"
 	"trial/sim/internal/gotest"
+	"trial/sim/internal/testconfig"
+	"trial/sim/internal/testrun"
 )
 
 var orders = []Topic{{Name: "orders", Partitions: 2, Set: map[string]string{"min.insync.replicas": "2"}}}
@@ -70,25 +74,27 @@ func TestAUsersTest(t *testing.T) {
 	}
 }
 
-func newRunner(name string, cfg Config, fn any) *runner { return runnerOf(newTest(name, cfg, fn)) }
+func newRunner(name string, cfg Config, fn any) *driver.Runner {
+	return driver.NewRunner(newTest(name, cfg, fn))
+}
 
-func (c Config) ofRun() config  { return c.internal().WithDefaults(false) }
-func (c Config) ofLive() config { return c.internal().WithDefaults(true) }
+func (c Config) ofRun() testconfig.Config  { return c.internal().WithDefaults(false) }
+func (c Config) ofLive() testconfig.Config { return c.internal().WithDefaults(true) }
 
 // try runs a function once, with the first seed of the test.
-func try(t *testing.T, cfg Config, fn func(*Cluster) error) (*runner, attempt, outcome) {
+func try(t *testing.T, cfg Config, fn func(*Cluster) error) (*driver.Runner, testrun.Attempt, testrun.Outcome) {
 	t.Helper()
 	r := newRunner(t.Name(), cfg, fn)
 	p, err := r.Config.PlanOf(Seeds(t, 1)[0])
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := attempt{Plan: p}
+	a := testrun.Attempt{Plan: p}
 	return r, a, r.Repeat(a, "")
 }
 
 // shortfalls returns why parts of a run have checked nothing.
-func shortfalls(o outcome) (text string) {
+func shortfalls(o testrun.Outcome) (text string) {
 	for _, x := range o.Claims {
 		text += x.Why
 	}
@@ -96,7 +102,7 @@ func shortfalls(o outcome) (text string) {
 }
 
 // These tests do not pay for a second build. Those of tests/e2e/gotest do.
-func init() { os.Setenv(envProcess, plainProcess) }
+func init() { os.Setenv(child.EnvProcess, child.PlainProcess) }
 
 func send(c *Cluster) {
 	p := c.Producer("p")
@@ -171,7 +177,7 @@ func TestPermittedLossesFailLosslessTests(t *testing.T) {
 	if o.Key() != "lossless" || o.Result.Lost != 1 || !o.IsWanted(Config{WantFailure: "1 acknowledged record is lost"}.internal()) {
 		t.Errorf("with Lossless: %v", o.Fails)
 	}
-	o = r.Traced(t, a, artifacts{Story: true})
+	o = r.Traced(t, a, testrun.Artifacts{Story: true})
 	for _, want := range []string{"p sent orders-0@0 ", "(acks=1)", "FAULT: the network drops all packets", " became the leader of orders-0. Its log ended at offset 0, so it did not have the record"} {
 		if !strings.Contains(o.Story, want) || strings.Count(o.Story, "\n") > mostLossLines {
 			t.Errorf("the report does not say %q, or is too long:\n%s", want, o.Story)
@@ -190,14 +196,14 @@ func TestNondeterminismIsSaidWithTheFirstCallThatDiffers(t *testing.T) {
 		return nil
 	})
 	second := r.Repeat(a, "")
-	why := differ(&first, &second)
+	why := testrun.Differ(&first, &second)
 	if !strings.Contains(why, "Call 3 of the function") || !strings.Contains(why, "sends to orders") || !strings.Contains(why, "no map iteration order") {
 		t.Errorf("it says: %s", why)
 	}
-	if second.Script.Calls = first.Script.Calls; !strings.Contains(differ(&first, &second), "trace hashes") {
-		t.Errorf("equal calls, different hashes: %s", differ(&first, &second))
+	if second.Script.Calls = first.Script.Calls; !strings.Contains(testrun.Differ(&first, &second), "trace hashes") {
+		t.Errorf("equal calls, different hashes: %s", testrun.Differ(&first, &second))
 	}
-	if why := differ(&first, &first); why != "" {
+	if why := testrun.Differ(&first, &first); why != "" {
 		t.Errorf("equal runs: %s", why)
 	}
 }
@@ -238,16 +244,16 @@ func TestPlanFilesReadBack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := attempt{Plan: p, Skip: []int{1, 3}, Sizes: []size{{What: "count 2", N: 10}, {What: "replicas payments", N: 1}}, InOrder: true}
+	a := testrun.Attempt{Plan: p, Skip: []int{1, 3}, Sizes: []testrun.Size{{What: "count 2", N: 10}, {What: "replicas payments", N: 1}}, InOrder: true}
 	file := filepath.Join(t.TempDir(), "a.plan")
 	if err := os.WriteFile(file, []byte(a.Text("a story\nof two lines")), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	b, err := readPlan(file)
+	b, err := testrun.ReadPlan(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(a, b, cmp.AllowUnexported(attempt{}, size{})); diff != "" {
+	if diff := cmp.Diff(a, b, cmp.AllowUnexported(testrun.Attempt{}, testrun.Size{})); diff != "" {
 		t.Error(diff)
 	}
 	for text, want := range map[string]string{
@@ -257,7 +263,7 @@ func TestPlanFilesReadBack(t *testing.T) {
 		"replicas x\n" + p.String():   "line 1: replicas: write it as in",
 		p.String() + "  1s melt n1\n": "melt",
 	} {
-		if _, err := parsePlan(text); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := testrun.ParsePlan(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("error %v, want %q", err, want)
 		}
 	}

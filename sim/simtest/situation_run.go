@@ -13,6 +13,7 @@ import (
 	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/cluster/where"
+	"trial/sim/internal/testrun"
 )
 
 // situation is the state of a run that has one.
@@ -93,7 +94,7 @@ func (c *Cluster) hosted() []hosted {
 func (s *situation) At(at time.Duration, f func()) { s.Stage.At(clock.Instant(at), f) }
 
 func (s *situation) Invalid(err error) {
-	s.c.failed(failure{Key: situationKey, At: s.Stage.Now(), Text: err.Error()})
+	s.c.failed(testrun.Failure{Key: testrun.SituationKey, At: s.Stage.Now(), Text: err.Error()})
 }
 
 func (s *situation) Requests(class string) (n int) {
@@ -215,8 +216,8 @@ func (s *situation) checkReplicas() {
 // warmUp is enough for a group to form, and to commit its first offsets.
 const warmUp = 10 * time.Second
 
-func (c *Cluster) surveyOf(acked promise.Records) *survey {
-	x, records := &survey{Timed: c.allowed > 0}, 0
+func (c *Cluster) surveyOf(acked promise.Records) *testrun.Survey {
+	x, records := &testrun.Survey{Timed: c.allowed > 0}, 0
 	if len(acked) > 0 {
 		first, last := acked[0], acked[len(acked)-1]
 		x.Healthy = (first.At + min(warmUp, (last.At-first.At)/3)).Round(time.Millisecond)

@@ -3,13 +3,15 @@ package simtest
 import (
 	"trial/faults"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/aiming"
+	"trial/sim/internal/testrun"
 )
 
-func (c *Cluster) watchSteps(a attempt) {
+func (c *Cluster) watchSteps(a testrun.Attempt) {
 	if !a.RecordsSteps {
 		return
 	}
-	c.steps = newStepLog(len(a.Plan.Faults) == 0, len(a.Plan.Faults) > fewFaults)
+	c.steps = aiming.NewSteps(len(a.Plan.Faults) == 0, len(a.Plan.Faults) > testrun.FewFaults)
 	run.WatchMoments(c.stage, func(machine string, moment faults.RequestFault) { c.noteMoment(c.replicas[machine], moment) })
 }
 
@@ -32,7 +34,7 @@ func (c *Cluster) noteStrike(f run.Struck) {
 	if c.steps == nil {
 		return
 	}
-	var hit []*trail
+	var hit []*aiming.Trail
 	for _, node := range f.Nodes {
 		if r := c.replicas[node]; r != nil {
 			hit = append(hit, &r.trail)

@@ -8,6 +8,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"trial/sim/internal/driver"
+	"trial/sim/internal/testrun"
 )
 
 // handler processes one record. call runs a transaction.
@@ -63,17 +66,17 @@ func rareTwoSteps(call func(func(*Tx)) error, rows *Effects, id string) error {
 var ledgerConfig = Config{Topics: []Topic{{Name: "orders", Partitions: 3}}, Faults: Everywhere}
 
 // aimedRun runs the first seed without its random faults, so that only an aimed fault can fail it.
-func aimedRun(t *testing.T, cfg Config, fn func(*Cluster)) *ran {
+func aimedRun(t *testing.T, cfg Config, fn func(*Cluster)) *driver.Ran {
 	x := newRunner(t.Name(), cfg, fn).NewExecutor(t)
 	x.Seeds.Count = 1
 	x.PlanRuns()
-	first := x.Search.Seeds.Draw(0).Own.(input)
+	first := x.Search.Seeds.Draw(0).Own.(driver.Input)
 	first.Plan.Faults = nil
 	o := x.Run(x.Ctx, first.Planned())
 	if a, found := x.AimAfter(o); found {
 		o = x.Run(x.Ctx, a)
 	}
-	return ranOf(o)
+	return driver.RanOf(o)
 }
 
 func TestOneSeedAimsBetweenTheStepsOfAService(t *testing.T) {
@@ -87,7 +90,7 @@ func TestOneSeedAimsBetweenTheStepsOfAService(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := aimedRun(t, ledgerConfig, twoLedgers(row.handle))
-			says(t, got.outcome, row.want)
+			says(t, got.Outcome, row.want)
 			if list := got.In.Plan.Faults; row.fault != "" && (len(list) != 1 || !strings.Contains(list[0].String(), row.fault)) {
 				t.Errorf("faults:\n%v", list)
 			}
@@ -96,17 +99,17 @@ func TestOneSeedAimsBetweenTheStepsOfAService(t *testing.T) {
 }
 
 // firstAimedFailure runs the default seeds without their random faults. Those make a seed cost twice as much, which pays for repeats.
-func firstAimedFailure(t *testing.T, cfg Config, fn func(*Cluster)) *ran {
+func firstAimedFailure(t *testing.T, cfg Config, fn func(*Cluster)) *driver.Ran {
 	x := newRunner(t.Name(), cfg, fn).NewExecutor(t)
 	x.Seeds.Count = x.Config.Seeds
 	x.PlanRuns()
 	for i := range x.Seeds.Count {
-		in := x.Search.Seeds.Draw(i).Own.(input)
+		in := x.Search.Seeds.Draw(i).Own.(driver.Input)
 		in.Plan.Faults = nil
 		passed := x.Run(x.Ctx, in.Planned())
-		ranOf(passed).Result.Events *= 2
+		driver.RanOf(passed).Result.Events *= 2
 		if a, found := x.AimAfter(passed); found {
-			return ranOf(x.Run(x.Ctx, a))
+			return driver.RanOf(x.Run(x.Ctx, a))
 		}
 	}
 	t.Fatal("no repeat failed")
@@ -168,7 +171,7 @@ func TestAPauseIsAimedAfterAPoll(t *testing.T) {
 		acked := sendSlowly(c, c.Producer("shop"), 30)
 		c.Topic("bills", Value).Once(acked)
 	})
-	says(t, got.outcome, "duplicated")
+	says(t, got.Outcome, "duplicated")
 }
 
 func TestALongPartitionShowsAStaleRead(t *testing.T) {
@@ -185,7 +188,7 @@ func TestALongPartitionShowsAStaleRead(t *testing.T) {
 		})
 		sendSlowly(c, shop, 100)
 	})
-	says(t, got.outcome, "a stale read")
+	says(t, got.Outcome, "a stale read")
 }
 
 func TestCalmEndsAlthoughAServiceKeepsSending(t *testing.T) {
@@ -200,6 +203,6 @@ func TestCalmEndsAlthoughAServiceKeepsSending(t *testing.T) {
 		c.Check(c.Now() < 20*time.Minute, "the faults went on")
 	})
 	in := r.InputOf(1)
-	must(t, in.ApplyShrunk(repeatLine+"; 20s kill service 1 for 20s"))
-	says(t, r.Repeat(in.attempt, ""), "")
+	must(t, in.ApplyShrunk(testrun.RepeatLine+"; 20s kill service 1 for 20s"))
+	says(t, r.Repeat(in.Attempt, ""), "")
 }

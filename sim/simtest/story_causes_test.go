@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"trial/sim/cluster/plan"
+	"trial/sim/internal/driver"
+	"trial/sim/internal/testrun"
 )
 
 // hasInOrder requires that a report matches patterns in this order.
@@ -46,7 +48,7 @@ func TestACheckThatFailsOnALostRecordShowsTheLossOnce(t *testing.T) {
 	cfg, program := storyConfig(NoFaults, "2"), crashAtFirstAck(effectWorker("1", false))
 	o, _ := runTold(t, cfg, 1, program)
 	r := newRunner(t.Name(), cfg, program)
-	report := r.Describe(attempt{Plan: o.Result.Plan}, &o, &o, shrinking{})
+	report := r.Describe(testrun.Attempt{Plan: o.Result.Plan}, &o, &o, driver.Shrinking{})
 	for _, part := range []string{"cause: ", "unsafe: acks=1", " leader of partition orders-0"} {
 		if strings.Count(report, part) != 1 {
 			t.Errorf("want %q once in:\n%s", part, report)

@@ -15,6 +15,7 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/testkit/sweep"
 	"trial/internal/xslices"
+	"trial/sim/internal/testrun"
 )
 
 // runEvent is something that happened in a run, by its values.
@@ -43,9 +44,9 @@ func gatherEvidence(t *testing.T, cfg Config, seed uint64, program func(*Cluster
 	var trace strings.Builder
 	rec, done := &recording.Recording{Plan: p}, make(chan struct{})
 	go func() { // a failed check may end its goroutine
-		c, opts := newCluster(r.test, attempt{Plan: p}, hooks{}), rec.Options()
+		c, opts := newCluster(r.Test, testrun.Attempt{Plan: p}, testrun.Hooks{}), rec.Options()
 		opts.Trace = &trace
-		c.open(attempt{Plan: p}, opts)
+		c.open(testrun.Attempt{Plan: p}, opts)
 		defer func() {
 			c.ending()
 			c.finish()

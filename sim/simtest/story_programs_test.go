@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"trial/sim/internal/testrun"
 )
 
 // The programs in this file serve the tests of failure reports.
@@ -97,7 +99,7 @@ func storyConfig(faults Faults, minISR string) Config {
 }
 
 // runTold runs a program as the report of a failure does.
-func runTold(t *testing.T, cfg Config, seed uint64, program func(*Cluster)) (outcome, *Cluster) {
+func runTold(t *testing.T, cfg Config, seed uint64, program func(*Cluster)) (testrun.Outcome, *Cluster) {
 	t.Helper()
 	var ran *Cluster
 	r := newRunner(t.Name(), cfg, func(c *Cluster) { ran = c; program(c) })
@@ -105,12 +107,12 @@ func runTold(t *testing.T, cfg Config, seed uint64, program func(*Cluster)) (out
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := r.Traced(t, attempt{Plan: p}, artifacts{Story: true})
+	o := r.Traced(t, testrun.Attempt{Plan: p}, testrun.Artifacts{Story: true})
 	return o, ran
 }
 
 // reportOf returns the failures of a run with their stories.
-func reportOf(o outcome) (text string) {
+func reportOf(o testrun.Outcome) (text string) {
 	for _, f := range o.Fails {
 		text += f.Text + "\n"
 	}

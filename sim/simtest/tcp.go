@@ -4,10 +4,11 @@ import (
 	"trial/faults"
 	"trial/internal/service"
 	"trial/internal/service/rounds"
+	"trial/sim/internal/testrun"
 )
 
 // chooseTimeouts sets the TCP timeouts of a run, and returns the round of its attempt without service.ShortTCPTimeouts.
-func (c *Cluster) chooseTimeouts(a attempt) service.Round {
+func (c *Cluster) chooseTimeouts(a testrun.Attempt) service.Round {
 	round, short := a.Round.SplitTCP()
 	switch {
 	case short || c.cfg.Scenarios != nil || c.cfg.SetsTCPTimeout(a.Plan):

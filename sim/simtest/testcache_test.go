@@ -10,6 +10,7 @@ import (
 
 	"trial/internal/program"
 	"trial/sim/cluster/plan"
+	"trial/sim/internal/child"
 	"trial/sim/internal/gotest"
 )
 
@@ -29,7 +30,7 @@ func TestOnlyATestWithoutOtherProcessesIsCached(t *testing.T) {
 		newRunner(t.Name(), Config{Engine: engineOfProcesses{}}, func(*Cluster) {}).NewExecutor(t)
 		return
 	case "none", "program":
-		t.Setenv(envProcess, sameProcess)
+		t.Setenv(child.EnvProcess, child.SameProcess)
 		Live(t, Config{Topics: []Topic{{Name: "orders"}}, Idle: true}, func(c *LiveCluster) {
 			if other == "program" {
 				c.Program("app", 1, "sleep", "1000")

@@ -4,6 +4,10 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"trial/sim/internal/gotest"
+	"trial/sim/internal/testrun"
+	"trial/sim/internal/usercode"
 )
 
 // A test function may report to the testing.T of its test, which all runs share, and which stays failed. So its messages are
@@ -12,7 +16,7 @@ import (
 // isInT reports whether the calling goroutine is in a method of testing.T whose name begins with prefix. A deferred function is
 // still in the FailNow or SkipNow that ends its goroutine.
 func isInT(prefix string) bool {
-	return slices.ContainsFunc(callers(), func(f frame) bool { return strings.HasPrefix(f.Fn, "testing.(*common)."+prefix) })
+	return slices.ContainsFunc(usercode.Callers(), func(f usercode.Frame) bool { return strings.HasPrefix(f.Fn, "testing.(*common)."+prefix) })
 }
 
 // takeInRun is the argument of divertMessages for Run. An error ends its goroutine, which would otherwise mark the test as failed.
@@ -43,16 +47,16 @@ func (c *Cluster) takeInLive(text string, isError bool) bool {
 // failedInT adds a message of a testing.T, which begins with its position.
 func (c *Cluster) failedInT(text string) {
 	at, _, _ := strings.Cut(text, ": ")
-	c.failed(failure{Key: failedT + " " + at, At: c.now(), Text: text})
+	c.failed(testrun.Failure{Key: testrun.FailedT + " " + at, At: c.now(), Text: text})
 }
 
 // failedWithoutMessage adds the failure of a FailNow or Fail in Live, unless a message has preceded it.
 func (c *Cluster) failedWithoutMessage() {
 	c.mu.Lock()
-	isKnown := slices.ContainsFunc(c.log.Fails, func(f failure) bool { return strings.HasPrefix(f.Key, failedT) })
+	isKnown := slices.ContainsFunc(c.log.Fails, func(f testrun.Failure) bool { return strings.HasPrefix(f.Key, testrun.FailedT) })
 	c.mu.Unlock()
 	if !isKnown {
-		c.failed(failure{Key: failedT, At: c.now(), Text: "the test failed"})
+		c.failed(testrun.Failure{Key: testrun.FailedT, At: c.now(), Text: "the test failed"})
 	}
 }
 
@@ -60,7 +64,7 @@ func (c *Cluster) failedWithoutMessage() {
 func (c *Cluster) goexited() {
 	if isInT("SkipNow") {
 		c.exit.skipped = true
-		setField(c.test.TB, "skipped", reflect.ValueOf(false)) // other seeds may run
+		gotest.SetField(c.test.TB, "skipped", reflect.ValueOf(false)) // other seeds may run
 	} else {
 		c.failedInT(c.where() + ": FailNow or runtime.Goexit was called")
 	}

@@ -12,6 +12,7 @@ import (
 	"trial/sim/bubble"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
+	"trial/sim/internal/coroutine"
 )
 
 // thread is the goroutine of a Process. It runs only between two events, while the goroutine of the simulation waits for it.
@@ -23,7 +24,7 @@ type thread struct {
 	began   time.Duration
 	members []*consumer // its group consumers
 
-	co      *coroutine
+	co      *coroutine.Coroutine
 	scope   atomic.Pointer[scope]
 	ready   func() bool // whether it can continue; nil if it can
 	request func()      // what the goroutine of the simulation does for it next; may be nil
@@ -54,7 +55,7 @@ func (c *Cluster) newThread(r *replica, host *scripted.Process) *thread {
 // start gives the thread a goroutine, which calls code at its next turn.
 func (t *thread) start(code func()) {
 	t.returned, t.ready = false, nil
-	t.co = newCoroutine(func() { t.run(code) }, t.c.cfg.Patience)
+	t.co = coroutine.New(func() { t.run(code) }, t.c.cfg.Patience)
 }
 
 // run is the goroutine. code must set t.request before it returns.

@@ -16,21 +16,22 @@ import (
 	"trial/internal/service/promise"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/testrun"
 )
 
 // recorder records a run for its timeline.
 type recorder struct {
-	artifacts
+	testrun.Artifacts
 	rec   *recording.Recording
 	event func(at clock.Instant) // is called for every fact of the brokers, and for frames that the user's clients receive
 }
 
 // newRecorder makes a run fill a recording. It returns nil if neither a timeline nor a story is wanted.
-func newRecorder(a artifacts, o *run.RunOptions) *recorder {
+func newRecorder(a testrun.Artifacts, o *run.RunOptions) *recorder {
 	if a.Page == "" && !a.Story {
 		return nil
 	}
-	r := &recorder{artifacts: a, rec: &recording.Recording{}, event: func(clock.Instant) {}}
+	r := &recorder{Artifacts: a, rec: &recording.Recording{}, event: func(clock.Instant) {}}
 	trace := o.Trace
 	*o = r.rec.Options()
 	o.Trace = trace
@@ -45,7 +46,7 @@ func newRecorder(a artifacts, o *run.RunOptions) *recorder {
 }
 
 // write writes the timeline of a failed run. An error is part of the output of the run.
-func (r *recorder) write(c *Cluster, p plan.Plan, o *outcome) {
+func (r *recorder) write(c *Cluster, p plan.Plan, o *testrun.Outcome) {
 	if r == nil || o.Key() == "" {
 		return
 	}
@@ -84,7 +85,7 @@ func (r *recorder) beforeCrash(c *Cluster, p plan.Plan) {
 		written++
 		due = at.Add(max(r.Crash.At.Sub(at)/4, clock.Microsecond))
 		c.mu.Lock()
-		o := outcome{journal: journal{Fails: []failure{*r.Crash}, Script: c.log.Script}}
+		o := testrun.Outcome{Journal: testrun.Journal{Fails: []testrun.Failure{*r.Crash}, Script: c.log.Script}}
 		c.mu.Unlock()
 		o.Result = run.Result{Verdict: run.Failed, Virtual: clock.Duration(max(at, r.Crash.At))}
 		r.write(c, p, &o)
@@ -98,12 +99,12 @@ func (r *recorder) beforeCrash(c *Cluster, p plan.Plan) {
 var sourceLine = regexp.MustCompile(`^\S+\.go:\d+: `)
 
 // page collects what only the test knows.
-func (r *recorder) page(c *Cluster, o *outcome) *promise.Page {
+func (r *recorder) page(c *Cluster, o *testrun.Outcome) *promise.Page {
 	f := o.Fails[0]
 	first, _, _ := strings.Cut(f.Text, "\n")
 	p := &promise.Page{Title: r.Title, Replay: r.Replay, Key: f.Key, Sentence: f.String(), Headline: sourceLine.ReplaceAllString(first, ""),
 		At: f.At, Faults: o.Struck(), Steps: o.Script.Steps, Sent: c.everySent(), Services: map[string]string{}}
-	if p.Story = o.Leading; f.Key == losslessKey {
+	if p.Story = o.Leading; f.Key == testrun.LosslessKey {
 		if !r.Story { // the text of Live has no events for a loss
 			loss, _ := c.lossToTell(r.rec, true)
 			p.Story = loss.Story

@@ -14,6 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/internal/report/timeline"
+	"trial/sim/internal/driver"
+	"trial/sim/internal/testrun"
 )
 
 // readPage returns the data of a timeline page.
@@ -68,8 +70,8 @@ func TestTheTimelineOfATestFollowsTheWrongRecord(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files := artifacts{Page: filepath.Join(t.TempDir(), pageName), Title: "orders", Replay: "go test"}
-	r.Function.Play(t, r.test, attempt{Plan: p, options: options{Files: files}}, hooks{Done: func(o outcome) {
+	files := testrun.Artifacts{Page: filepath.Join(t.TempDir(), driver.PageName), Title: "orders", Replay: "go test"}
+	r.Function.Play(t, r.Test, testrun.Attempt{Plan: p, Options: testrun.Options{Files: files}}, testrun.Hooks{Done: func(o testrun.Outcome) {
 		if !strings.HasPrefix(o.Key(), "AtLeastOnce") {
 			t.Errorf("%q, %v", o.Key(), o.Fails)
 		}
@@ -131,8 +133,8 @@ func TestTheTimelineOfASimulatedTest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files := artifacts{Page: filepath.Join(t.TempDir(), pageName)}
-	o := r.Traced(t, attempt{Plan: p}, files)
+	files := testrun.Artifacts{Page: filepath.Join(t.TempDir(), driver.PageName)}
+	o := r.Traced(t, testrun.Attempt{Plan: p}, files)
 	d := readPage(t, files.Page)
 	if d.Story.Headline != "no pears" || d.Story.Name == "" || d.Run.Verdict != "fail" || d.Run.Sentence != o.Fails[0].String() {
 		t.Errorf("%+v, %q", d.Story, d.Run.Sentence)

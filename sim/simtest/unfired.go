@@ -4,6 +4,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/testrun"
 )
 
 // noteSettings records which of the configs that a test sets during its run aren't simulated.
@@ -23,11 +24,11 @@ func (c *Cluster) noteSettings(list ...plan.Setting) {
 func (c *Cluster) noteUnfired() {
 	c.seen.Unfired = map[string]string{}
 	for _, s := range run.Unfired(c.stage) {
-		c.seen.Unfired[faultKey(s.Fault)] = s.Skipped
+		c.seen.Unfired[testrun.FaultKey(s.Fault)] = s.Skipped
 	}
 	if !c.clientFaults.begun {
 		for _, f := range c.clientFaults.list {
-			c.seen.Unfired[faultKey(f)] = "no service had started"
+			c.seen.Unfired[testrun.FaultKey(f)] = "no service had started"
 		}
 	}
 }

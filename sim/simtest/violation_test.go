@@ -10,6 +10,7 @@ import (
 
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/internal/testrun"
 )
 
 // violation is what a test expects of a violated guarantee, in values that survive a new wording. Zero fields match anything, but
@@ -78,7 +79,7 @@ func isZeroOr[T comparable](want, got T) bool {
 }
 
 // check compares the first violation of a run, and the report that go test prints for it.
-func (v violation) check(t *testing.T, o outcome, f *promise.Failure) {
+func (v violation) check(t *testing.T, o testrun.Outcome, f *promise.Failure) {
 	t.Helper()
 	switch {
 	case v == violation{}:
@@ -101,7 +102,7 @@ func (v violation) check(t *testing.T, o outcome, f *promise.Failure) {
 }
 
 // liveViolation is liveOutcome, and also returns the first violation that concerns a record, or nil.
-func liveViolation(t *testing.T, cfg Config, fn func(*LiveCluster)) (outcome, *promise.Failure) {
+func liveViolation(t *testing.T, cfg Config, fn func(*LiveCluster)) (testrun.Outcome, *promise.Failure) {
 	t.Helper()
 	var ran *LiveCluster
 	o := liveOutcome(t, cfg, func(c *LiveCluster) { ran = c; fn(c) })

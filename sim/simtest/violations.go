@@ -13,6 +13,8 @@ import (
 	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/internal/gotest"
+	"trial/sim/internal/testrun"
+	"trial/sim/internal/usercode"
 )
 
 // violate fails the run with a violated guarantee. place precedes the headline, and code has the lines that explain the program's part.
@@ -28,19 +30,19 @@ func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
 	text, told := head+f.Story.Details(), new(overview.StoryOf(f))
 	lines := slices.Concat([]string{head}, f.Brief(), c.stalledGoroutines(f))
 	c.mu.Lock()
-	key = keyWith(f.Weakness, key)
-	c.noteBrief(text, brief{Text: strings.Join(lines, "\n  "), Faults: f.Faults(), TellsLoss: f.Code == causes.Acks1, Told: told, Codes: f.Codes(), Weakness: f.Weakness})
+	key = testrun.KeyWith(f.Weakness, key)
+	c.noteBrief(text, testrun.Brief{Text: strings.Join(lines, "\n  "), Faults: f.Faults(), TellsLoss: f.Code == causes.Acks1, Told: told, Codes: f.Codes(), Weakness: f.Weakness})
 	if c.log.PlaceOf(key) == 0 {
 		c.seen.Told, c.seen.FirstLoss = told, f.FirstLoss()
 	}
 	c.mu.Unlock()
-	c.failed(failure{Key: key, At: c.now(), Text: text})
+	c.failed(testrun.Failure{Key: key, At: c.now(), Text: text})
 }
 
 // noteBrief adds the brief of the failure with a text. The caller holds c.mu.
-func (c *Cluster) noteBrief(text string, b brief) {
+func (c *Cluster) noteBrief(text string, b testrun.Brief) {
 	if c.seen.Briefs == nil {
-		c.seen.Briefs = map[string]brief{}
+		c.seen.Briefs = map[string]testrun.Brief{}
 	}
 	c.seen.Briefs[text] = b
 }
@@ -80,10 +82,10 @@ func (c *Cluster) noteMistake(key string, e baseline.Entry) {
 
 // noteAssertion adds the mistake of a failed check. Its place has all callers in the test, because checks may share a helper.
 func (c *Cluster) noteAssertion(key string) {
-	places := xslices.Union([]string{key}, xslices.Map(xslices.Filter(callers(), c.test.IsInTest), frame.At))
+	places := xslices.Union([]string{key}, xslices.Map(xslices.Filter(usercode.Callers(), c.test.IsInTest), usercode.Frame.At))
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.noteMistake(key, ownMistake(strings.Join(places, ", called from "), c.log.Script.Tally))
+	c.noteMistake(key, testrun.OwnMistake(strings.Join(places, ", called from "), c.log.Script.Tally))
 }
 
 // measureStandstill notes how long the records of a promise have stood still under faults. The process of a live run does not know

@@ -6,10 +6,12 @@ import (
 	"time"
 
 	"trial/sim/cluster/plan"
+	"trial/sim/internal/driver"
+	"trial/sim/internal/testrun"
 )
 
 // expectations checks which configs expect a run's failure.
-func expectations(t *testing.T, o *outcome, wanted, others []Config) {
+func expectations(t *testing.T, o *testrun.Outcome, wanted, others []Config) {
 	t.Helper()
 	for i, cfg := range append(wanted, others...) {
 		if want := i < len(wanted); o.IsWanted(cfg.internal()) != want {
@@ -24,7 +26,7 @@ func TestALossIsExpectedByItsCodeOrItsText(t *testing.T) {
 		shop.Send("orders", "", "order")
 		c.Await(shop.Settled())
 	})
-	o := &ranOf(found).outcome
+	o := &driver.RanOf(found).Outcome
 	expectations(t, o,
 		[]Config{{WantCode: "lost"}, {WantCode: "acks-1"}, {WantFailure: "record is lost"}, {WantFailure: "unsafe: acks=1"},
 			{WantCode: "lost", WantFailure: "acks=1"}},
@@ -70,7 +72,7 @@ func TestWantFailureMatchesOnlyWhatTheReportPrints(t *testing.T) {
 	const hidden = "an event that only the HTML report has"
 	whole := o.Fails[0].Text + "\n  " + hidden
 	o.Briefs[whole], o.Fails[0].Text = o.Briefs[o.Fails[0].Text], whole
-	report := r.Describe(a, &o, &o, shrinking{})
+	report := r.Describe(a, &o, &o, driver.Shrinking{})
 	for line := range strings.SplitSeq(whole, "\n") {
 		if line = strings.TrimSpace(line); o.IsWanted(Config{WantFailure: line}.internal()) && !strings.Contains(report, line) {
 			t.Errorf("%q matches, but the report is:\n%s", line, report)

@@ -12,10 +12,12 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
 	"trial/internal/xslices"
+	"trial/sim/internal/driver"
+	"trial/sim/internal/testrun"
 )
 
 func TestWarningsWithOneCauseShareALine(t *testing.T) {
-	r := &runner{test: &test{}, totals: &totals{}}
+	r := &driver.Runner{Test: &testrun.Test{}, Totals: &driver.Totals{}}
 	for i, repair := range []exits.Warning{
 		{Kind: exits.NeedlessExit, Service: "app", Subject: "timeout"},
 		{Kind: exits.NeedlessExit, Service: "mailer", Subject: "timeout"},
@@ -60,7 +62,7 @@ func TestAReportShowsEachFaultOnce(t *testing.T) {
 	if o.Key() == "" {
 		t.Fatal("no record was lost")
 	}
-	text := r.Describe(a, &o, &o, shrinking{})
+	text := r.Describe(a, &o, &o, driver.Shrinking{})
 	if strings.Count(text, "app-1 is killed") != 1 || strings.Count(text, "n2 is frozen") != 1 {
 		t.Error(text)
 	}
@@ -69,15 +71,15 @@ func TestAReportShowsEachFaultOnce(t *testing.T) {
 func TestAnExitAmongTheEventsIsNotLoggedAgain(t *testing.T) {
 	const text = "lost\n  15.900s  app-1 exited: EOF\n"
 	for line, want := range map[string]bool{"15.9s  app-1 exited: EOF": true, "5.9s  app-1 exited: EOF": false, "15.9s  app-2 exited: EOF": false, "app exited 1 more time": false} {
-		if showsEvent(text, line) != want {
+		if driver.ShowsEvent(text, line) != want {
 			t.Errorf("%q: want %v", line, want)
 		}
 	}
 }
 
 func TestThePageListsTheCheckThatFailed(t *testing.T) {
-	for key, want := range map[string]string{losslessKey: "Config.Lossless", "L3": "rule L3 record lost", "shop_test.go:12": "the check at shop_test.go:12", misuseKey + "shop_test.go:12": ""} {
-		if got := checkOf(key); got != want {
+	for key, want := range map[string]string{testrun.LosslessKey: "Config.Lossless", "L3": "rule L3 record lost", "shop_test.go:12": "the check at shop_test.go:12", testrun.MisuseKey + "shop_test.go:12": ""} {
+		if got := driver.CheckOf(key); got != want {
 			t.Errorf("%s: got %q, want %q", key, got, want)
 		}
 	}

@@ -10,6 +10,8 @@ import (
 	"trial/engine/kafka/weakness"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/internal/driver"
+	"trial/sim/internal/testrun"
 )
 
 // biller copies orders to bills in transactions, one step at a time.
@@ -217,7 +219,7 @@ func TestOnlyFailuresInsideTheRangeOfAWeaknessNameIt(t *testing.T) {
 				x.play(l)
 				return nil
 			})
-			got := xslices.Map(o.Fails, func(f failure) string {
+			got := xslices.Map(o.Fails, func(f testrun.Failure) string {
 				b := o.Briefs[f.Text]
 				symptom := ""
 				if b.Told != nil {
@@ -234,7 +236,7 @@ func TestOnlyFailuresInsideTheRangeOfAWeaknessNameIt(t *testing.T) {
 			if len(got) == 0 {
 				t.Fatal("no check has failed")
 			}
-			report := r.Describe(a, &o, &o, shrinking{})
+			report := r.Describe(a, &o, &o, driver.Shrinking{})
 			if strings.Join(got, " ") != x.want || !strings.Contains(report, string(weakness.MissingMarker)) || !slices.Contains(o.Weaknesses, weakness.MissingMarker) {
 				t.Errorf("got %q, want %q:\n%s", got, x.want, report)
 			}
@@ -253,7 +255,7 @@ func TestLosslessFailsIfACommittedTransactionIsWithheld(t *testing.T) {
 			l.end(l.out.Commit, "bills")
 			return nil
 		})
-		if o.Key() != losslessKey || o.Result.Lost != 1 || strings.Contains(o.Fails[0].Text, permittedLoss) {
+		if o.Key() != testrun.LosslessKey || o.Result.Lost != 1 || strings.Contains(o.Fails[0].Text, testrun.PermittedLoss) {
 			t.Errorf("faults %v: %d lost, %v", faults, o.Result.Lost, o.Fails)
 		}
 	}
@@ -302,7 +304,7 @@ func TestARemovedELRMemberUnderRandomFaultsIsAFinding(t *testing.T) {
 	})
 	in := r.InputOf(1)
 	must(t, in.ApplyShrunk("10s power n2 for 30s; 10s stop n4 for 30s; 35s power n1 for 1s"))
-	if o := r.RepeatWhole(in.attempt); !r.IsFinding(in.attempt, &o, r.RepeatWhole) {
+	if o := r.RepeatWhole(in.Attempt); !r.IsFinding(in.Attempt, &o, r.RepeatWhole) {
 		t.Errorf("failures: %v, weaknesses: %v", o.Fails, o.Weaknesses)
 	}
 }

@@ -9,11 +9,12 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/service/sequence"
 	"trial/internal/xslices"
+	"trial/sim/internal/testrun"
 )
 
 // beginRound schedules the round of an attempt. Its sudden kills have an injector of their own, because a run with random faults must
 // stay the same up to them.
-func (c *Cluster) beginRound(a attempt) {
+func (c *Cluster) beginRound(a testrun.Attempt) {
 	if round := a.Round.Announced(); len(round) > 0 {
 		c.beginSituation(round)
 	}

@@ -61,7 +61,7 @@ var allowedImports = []allowedImport{
 
 // suites are the packages that may import testing outside of test files: they have tests for other
 // packages to run.
-var suites = []string{"try", "internal/testkit/...", "tests/...", "tools/storedplans", "tools/release/releasetest", "sim/simtest", "sim/simtest/gen", "sim/simtest/internal/property", "sim/testhost", "sim/bubble", "sim/internal/gotest", "sim/trialtest/..."}
+var suites = []string{"try", "internal/testkit/...", "tests/...", "tools/storedplans", "tools/release/releasetest", "sim/simtest", "sim/simtest/gen", "sim/internal/property", "sim/internal/testrun", "sim/internal/child", "sim/internal/driver", "sim/testhost", "sim/bubble", "sim/internal/gotest", "sim/trialtest/..."}
 
 // Banned reports code that would break determinism.
 func (t *Tree) Banned() []string {

@@ -18,7 +18,7 @@ import (
 
 	"trial/internal/process"
 	"trial/sim/internal/gotest"
-	"trial/sim/simtest/internal/property"
+	"trial/sim/internal/property"
 )
 
 func init() {
@@ -155,7 +155,7 @@ func (p *progress) approach(t *rapid.T, c *property.Case, draws []byte) (skipped
 // in any process. The log is returned at the end, unless there is a writer for it.
 func begin(t *rapid.T, test *testing.T, from start, out io.Writer) (end func(panicked any) property.Ending) {
 	var logged strings.Builder
-	stream, failed := property.Private(t, "s"), property.Private(t, "failed")
+	stream, failed := gotest.Private(t, "s"), gotest.Private(t, "failed")
 	outer, hadFailed := reflect.ValueOf(stream.Interface()), failed.String()
 	restoreLog := logTo(t, cmp.Or[io.Writer](out, &logged))
 	failed.SetString("")
@@ -173,7 +173,7 @@ func begin(t *rapid.T, test *testing.T, from start, out io.Writer) (end func(pan
 }
 
 func logTo(t *rapid.T, w io.Writer) (restore func()) {
-	logger := property.Field[*log.Logger](t, "rawLog") // it takes precedence over the test's log
+	logger := gotest.Field[*log.Logger](t, "rawLog") // it takes precedence over the test's log
 	was := *logger
 	*logger = log.New(w, "", 0)
 	return func() { *logger = was }
@@ -181,7 +181,7 @@ func logTo(t *rapid.T, w io.Writer) (restore func()) {
 
 // testOf returns the test for which rapid runs a case.
 func testOf(t *rapid.T) testing.TB {
-	if f := property.Private(t, "tb"); f.IsValid() {
+	if f := gotest.Private(t, "tb"); f.IsValid() {
 		if test, ok := f.Interface().(testing.TB); ok && f.Comparable() {
 			return test
 		}

@@ -12,8 +12,8 @@ import (
 	"trial/faults"
 	"trial/internal/service"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/property"
 	"trial/sim/simtest"
-	"trial/sim/simtest/internal/property"
 )
 
 // Run runs a simtest.Run or simtest.Live test function as part of a rapid property:

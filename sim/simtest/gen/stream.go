@@ -12,7 +12,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"trial/sim/simtest/internal/property"
+	"trial/sim/internal/gotest"
 )
 
 // rapid has no way to repeat the draws of a case. So this file reads and writes its stream of random bits. The types have the
@@ -43,8 +43,8 @@ type stream struct {
 
 // streamOf returns the stream of a case. It is zero with a version of rapid that has other types.
 func streamOf(t *rapid.T) stream {
-	field := property.Private(t, "s")
-	if !field.IsValid() || field.Kind() != reflect.Interface || property.Field[*log.Logger](t, "rawLog") == nil {
+	field := gotest.Private(t, "s")
+	if !field.IsValid() || field.Kind() != reflect.Interface || gotest.Field[*log.Logger](t, "rawLog") == nil {
 		return stream{}
 	}
 	p := field.Interface()
@@ -56,7 +56,7 @@ func streamOf(t *rapid.T) stream {
 }
 
 func view[T any](p any, name string) *T {
-	f := property.Private(p, name)
+	f := gotest.Private(p, name)
 	if !f.IsValid() || !sameLayout(f.Type(), reflect.TypeFor[T]()) {
 		return nil
 	}
@@ -126,12 +126,12 @@ func (g generator) previous() (p generator) {
 
 // install gives t a new stream. A random one needs a t that has a random one.
 func install(t *rapid.T, test *testing.T, from start) stream {
-	field := property.Private(t, "s")
+	field := gotest.Private(t, "s")
 	if from.Random != (generator{}) {
 		field.Set(reflect.New(field.Elem().Type().Elem()))
 		*streamOf(t).random = from.Random
 	} else {
-		rapid.MakeFuzz(func(other *rapid.T) { field.Set(property.Private(other, "s")) })(test, nil)
+		rapid.MakeFuzz(func(other *rapid.T) { field.Set(gotest.Private(other, "s")) })(test, nil)
 		*streamOf(t).words = from.Words
 	}
 	return streamOf(t)

@@ -1,0 +1,207 @@
+package driver
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"trial/internal/atomicfile"
+	"trial/internal/escape"
+	"trial/internal/phrase"
+	"trial/internal/report/overview"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+	"trial/sim/internal/child"
+	"trial/sim/internal/gotest"
+	"trial/sim/internal/testrun"
+)
+
+// rerunForReport returns the run that a report shows: again, or else a traced run of the input. was is the failure before shrinking;
+// it is returned if there is no need or no way to rerun.
+func (r *Runner) rerunForReport(t testing.TB, in Input, again, was *testrun.Outcome) *testrun.Outcome {
+	t.Helper()
+	if again == nil && (r.Config.Live && !gotest.KeepsArtifacts() || !r.repeats() || was.EndsTest()) {
+		return was
+	} else if again == nil {
+		again = new(r.runForReport(t, in))
+	}
+	if again.Key() == was.Key() {
+		return again
+	} else if again.Key() != testrun.TimedOut && again.Key() != testrun.NoProcess { // this must not happen; if it does, report the failure that was really found
+		t.Errorf("internal error: the shrunk run failed with %q instead of %q", again.Key(), was.Key())
+	}
+	return was
+}
+
+// runForReport runs an input with its story and its artifacts.
+func (r *Runner) runForReport(t testing.TB, in Input) testrun.Outcome {
+	t.Helper()
+	a, files := in.Attempt, r.files(t, in.Plan.Seed, cmp.Or(in.replay, in.Variables()))
+	traced := func(a testrun.Attempt) testrun.Outcome { return r.Traced(t, a, files) }
+	again := r.Explained(a, traced(a), traced)
+	if gotest.KeepsArtifacts() && r.procs != nil && again.Key() != "" && !exists(files.Page) { // its process has crashed
+		files.Trace, files.Crash = "", &again.Fails[0]
+		traced(a)
+	}
+	return again
+}
+
+// report prints a failure: the verdict, the faults that are needed, the command that replays it, and the paths of plan and trace.
+func (r *Runner) report(t testing.TB, in Input, o, was *testrun.Outcome, how Shrinking) {
+	t.Helper()
+	a, replay := in.Attempt, cmp.Or(in.replay, in.Variables())
+	name := filepath.Join(t.ArtifactDir(), plan.SeedString(a.Plan.Seed))
+	var b strings.Builder
+	b.WriteString(r.Describe(a, o, was, how))
+	if in.isVariant {
+		b.WriteString("from:   the regression case " + in.stored + " passes, but this variant of its faults fails\n")
+	} else if in.stored != "" {
+		b.WriteString(gotest.KeptLine(in.stored))
+	}
+	if r.Config.Live && !r.procs.Deterministic() {
+		b.WriteString("note:   without the deterministic runtime, the replay injects the same faults, but the clients may behave differently\n")
+	}
+	b.WriteString("replay: " + r.Line(replay))
+	story := escape.Text(b.String())
+	if err := atomicfile.Save(name+".plan", []byte(a.Text(story))); err != nil {
+		t.Errorf("cannot write the plan: %v", err)
+	}
+	if err := r.keepOutput(name, o); err != nil {
+		t.Errorf("cannot write the output: %v", err)
+	}
+	if !gotest.KeepsArtifacts() {
+		t.Errorf("%s\nhint:   add -artifacts for an HTML report, the trace, and a command that accepts this as a known failure", story)
+		return
+	}
+	r.showFailure(in, o, overview.Failed, filepath.Join(filepath.Dir(name), PageName))
+	files := "\ntrace:  " + name + ".trace"
+	if page := filepath.Join(filepath.Dir(name), PageName); exists(page) {
+		files += "\nsee:    " + page
+	}
+	t.Errorf("%s\nor:     %s%s", story, r.Line(gotest.EnvPlan+"="+name+".plan"), files)
+}
+
+// Describe returns what has failed in an outcome, and under which faults. was is the outcome before shrinking.
+func (r *Runner) Describe(a testrun.Attempt, o, was *testrun.Outcome, how Shrinking) string {
+	var b strings.Builder
+	r.Ignored.addRun(&a.Plan, o)
+	fmt.Fprintf(&b, "%v\n", o.Printed(0))
+	for _, l := range o.Stack {
+		b.WriteString("  " + l + "\n")
+	}
+	if o.Key() == testrun.LosslessKey {
+		b.WriteString(o.Story)
+	}
+	for i := 1; i < len(o.Fails); i++ {
+		if o.FollowsLoss(i) { // it has no time of its own
+			fmt.Fprintf(&b, "also:   %s\n", o.Printed(i).Text)
+		} else {
+			fmt.Fprintf(&b, "also:   %v\n", o.Printed(i))
+		}
+	}
+	if o.Key() != testrun.LosslessKey && !o.RepeatsLoss() {
+		b.WriteString(o.Story)
+	}
+	for _, l := range o.SkippedShares {
+		b.WriteString("note:   " + l + " in Config.Groups\n")
+	}
+	b.WriteString(r.durationNotes(o.TinyDurations))
+	if len(o.Outside) > 0 {
+		b.WriteString("note:   " + o.RealServers() + "\n")
+	}
+	b.WriteString(o.ClockNotes())
+	b.WriteString(o.Access())
+	b.WriteString(o.FaultsExcept(len(was.Struck()), how.Runs, o.FaultsInEvents()))
+	b.WriteString(o.Reduced(a.Sizes))
+	b.WriteString(o.CodeLine())
+	b.WriteString(how.Note)
+	if numbers := a.Round.Numbers(); numbers != "" && !a.Round.StartsEmpty() {
+		b.WriteString("config: this run used " + numbers + "; to prevent that, set these numbers in the Config\n")
+	}
+	b.WriteString(r.Settings(a))
+	b.WriteString(testrun.EngineLimits(a.Plan.Engine, o.Result.Notes))
+	unseen := xslices.Filter(o.Ends, func(l string) bool { return !ShowsEvent(b.String(), l) })
+	for _, l := range slices.Concat(unseen, o.Lines) {
+		b.WriteString("log:    " + l + "\n")
+	}
+	for _, l := range o.Output[max(0, len(o.Output)-testrun.FewLines):] {
+		b.WriteString("output: " + l + "\n")
+	}
+	return b.String()
+}
+
+// files returns the artifacts of a failed run, in the folder that go test gives to the test.
+func (r *Runner) files(t testing.TB, seed uint64, replay string) testrun.Artifacts {
+	a := testrun.Artifacts{Story: !r.Config.Live}
+	if gotest.KeepsArtifacts() {
+		a.Trace = filepath.Join(t.ArtifactDir(), plan.SeedString(seed)+".trace")
+		a.Page, a.Title, a.Replay = filepath.Join(t.ArtifactDir(), PageName), t.Name(), r.Line(replay)
+	}
+	return a
+}
+
+// keepOutput writes all that the test and its services have printed, and moves the trace and the timeline of a run
+// that cannot be repeated.
+func (r *Runner) keepOutput(name string, o *testrun.Outcome) error {
+	if !gotest.KeepsArtifacts() || !r.Config.Live {
+		return nil
+	}
+	err := atomicfile.Save(name+".log", []byte(strings.Join(o.Output, "\n")+"\n"))
+	if r.repeats() && !o.EndsTest() || o.Files.Trace == "" {
+		return err
+	}
+	page := child.CopyFile(o.Files.Page, filepath.Join(filepath.Dir(name), PageName))
+	if errors.Is(page, fs.ErrNotExist) {
+		page = nil // the process of the run has crashed
+	}
+	return errors.Join(err, child.CopyFile(o.Files.Trace, name+".trace"), page)
+}
+
+func exists(file string) bool {
+	_, err := os.Stat(file)
+	return err == nil
+}
+
+// PageName is the name of a timeline among the artifacts of a subtest.
+const PageName = "timeline.html"
+
+func count(n int, what string) string { return phrase.Count(n, what) }
+
+// ShowsEvent reports whether a report has an event with the time and the text of a log line. Events pad their times with zeros.
+func ShowsEvent(report, line string) bool {
+	when, text, _ := strings.Cut(line, "  ")
+	at, err := time.ParseDuration(when)
+	return err == nil && strings.Contains(report, " "+promise.When(at)+"  "+text+"\n")
+}
+
+// durationNotes returns the lines of a report about the tiny durations of the config and of some clients.
+func (r *Runner) durationNotes(ofClients []string) (text string) {
+	for _, sentence := range slices.Concat(r.Config.TinyDurations(), ofClients) {
+		text += "note:   " + sentence + "\n"
+		r.toldTiny = true
+	}
+	return text
+}
+
+// Settings lists the non-default settings that a failure needs. If those are not known, Live lists all. Run may have many
+// random ones, and lists none.
+func (r *Runner) Settings(a testrun.Attempt) string {
+	all, head := r.Config.Differences(&a.Plan), "config: this run used "
+	if a.Needs != nil {
+		all = slices.DeleteFunc(all, func(s rounds.Difference) bool { return !slices.Contains(a.Needs, s.Name()) })
+		head = "config: needed to reproduce this, but not necessarily wrong: "
+	}
+	if len(all) == 0 || a.Needs == nil && !r.Config.Live {
+		return ""
+	}
+	return head + strings.Join(xslices.Map(all, rounds.Difference.String), ", ") + "\n"
+}

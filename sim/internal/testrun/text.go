@@ -1,0 +1,199 @@
+package testrun
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"trial/checks"
+	"trial/clock"
+	"trial/internal/escape"
+	"trial/internal/phrase"
+	"trial/internal/report/explain"
+	"trial/internal/service/promise"
+	"trial/internal/verdict"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+)
+
+// EngineLimits returns the lines that say what a run on another engine does not show.
+func EngineLimits(e *plan.Engine, notes []string) string {
+	if e == nil {
+		return ""
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "engine: %s, on which these invariants are not checked: %s\n", e.Name, phrase.Ranges(run.Unchecked(e)))
+	for _, note := range notes {
+		b.WriteString("note:   " + note + "\n")
+	}
+	return b.String()
+}
+
+// Printed returns the failure with an index as go test prints it. Config.WantFailure matches this text.
+func (o *Outcome) Printed(i int) Failure {
+	f := o.Fails[i]
+	switch {
+	case o.FollowsLoss(i):
+		f.Text = o.BrokenClaim + " fails on the lost records"
+	case i == 1 && o.RepeatsLoss(): // keep only its count and its unsafe settings
+		f.Text = afterLossCount.ReplaceAllString(f.Text, "$1")
+	default:
+		f.Text = cmp.Or(o.Briefs[f.Text].Text, f.Text)
+	}
+	return f
+}
+
+// RepeatsLoss reports whether the second failure is a loss of records that the first one already explains.
+func (o *Outcome) RepeatsLoss() bool {
+	return len(o.Fails) == 2 && o.Fails[1].Key == LosslessKey && o.Briefs[o.Fails[0].Text].TellsLoss
+}
+
+var afterLossCount = regexp.MustCompile(`^(.*? lost(?:` + PermittedLoss + `)?)[.:].*`)
+
+// FaultsInEvents returns the faults that the report need not list, because its events show them.
+func (o *Outcome) FaultsInEvents() promise.Faults {
+	if o.faultsInStory != nil {
+		return o.faultsInStory
+	}
+	return o.Briefs[o.Fails[0].Text].Faults
+}
+
+// PassText returns what a run without a failure has printed and done.
+func (o *Outcome) PassText() string {
+	virtual := Millis(clock.Instant(o.Result.Virtual))
+	last := fmt.Sprintf("pass: %d records written, %v, %s of virtual time, hash %#016x", o.Written, o.Script.Tally, virtual, o.Result.Hash)
+	if !o.Live {
+		last = EngineLimits(o.Result.Plan.Engine, o.Result.Notes) +
+			fmt.Sprintf("pass: %d records acknowledged, %d delivered, %v, %v of virtual time", o.Result.Acked, o.Result.Delivered, o.Script.Tally, virtual)
+	}
+	return escape.Text(strings.Join(slices.Concat(o.Lines, o.Output, []string{last}), "\n"))
+}
+
+// codesOf returns the codes of one of the run's failures. Those that the test reports itself have none.
+func (o *Outcome) codesOf(f Failure) []string {
+	switch {
+	case f.Key == LosslessKey:
+		return o.LossCodes
+	case checks.RuleTitle(f.Key) != f.Key:
+		return []string{f.Key}
+	}
+	return o.Briefs[f.Text].Codes
+}
+
+// CodeLine returns the line of a report with the codes that Config.WantCode accepts, or "".
+func (o *Outcome) CodeLine() string {
+	var codes []string
+	for i, f := range o.Fails {
+		if o.isPartOfFirst(i) {
+			for _, code := range o.codesOf(f) {
+				codes = xslices.AppendNew(codes, code)
+			}
+		}
+	}
+	if codes == nil {
+		return ""
+	}
+	return "codes:  " + strings.Join(codes, ", ") + " (set Config.WantCode to expect this failure)\n"
+}
+
+// Faults counts and lists the faults of a failure. used is shrinking.runs.
+func (o *Outcome) Faults(before, used int) string { return o.FaultsExcept(before, used, nil) }
+
+// FaultsExcept is faults, but does not list those that are shown already.
+func (o *Outcome) FaultsExcept(before, used int, shown promise.Faults) string {
+	n := len(o.Struck())
+	if n == 0 && (before == 0 || used <= 0) {
+		return "0 faults injected\n"
+	}
+	head := phrase.Count(n, "fault") + " injected"
+	if used > 0 && n < before {
+		head += fmt.Sprintf(" (shrunk from %d in %s)", before, phrase.Count(used, "run"))
+	}
+	others := xslices.Filter(o.Script.Story, func(f promise.Fault) bool {
+		return !slices.ContainsFunc(shown, func(s promise.Fault) bool { return s.At == f.At && s.Text == f.Text })
+	})
+	left := xslices.Count(others, func(f promise.Fault) bool { return f.Own >= 0 })
+	switch isLong := n > FewFaults && !(o.Live && testing.Verbose()); {
+	case left == 0:
+		return head + "\n"
+	case isLong && o.Live && used <= 0 && (!o.Repeats || o.EndsTest()):
+		return head + "; go test -v lists them\n"
+	case isLong && used < 0:
+		return head + ", not shrunk; the replay command lists them, and shrinks them if you remove SIM_SHRUNK\n"
+	case isLong && o.Live && used > 0 && n >= before:
+		return fmt.Sprintf("%s; shrinking removed none in %s, and go test -v lists them\n", head, phrase.Count(used, "run"))
+	case left < n:
+		head += "; not shown above"
+	}
+	return head + ":\n" + o.Script.faultList(others)
+}
+
+// Reduced says which sizes shrinking has made smaller.
+func (o *Outcome) Reduced(sizes []Size) string {
+	var all []string
+	for _, z := range o.Script.Sizes {
+		i := slices.IndexFunc(sizes, func(x Size) bool { return x.What == z.What })
+		if i < 0 || sizes[i].N >= z.N {
+			continue
+		}
+		if name, ok := strings.CutPrefix(z.What, CopiesKey+" "); ok {
+			all = append(all, fmt.Sprintf("%s of %s instead of %d", phrase.Count(sizes[i].N, "instance"), name, z.N))
+		} else {
+			all = append(all, fmt.Sprintf("Count(%d) = %d", z.N, sizes[i].N))
+		}
+	}
+	if len(all) == 0 {
+		return ""
+	}
+	return "shrunk: the replay uses " + strings.Join(all, ", ") + "\n"
+}
+
+// FewFaults is the number of faults that are printed even if they were not shrunk.
+const FewFaults = 3
+
+// FewLines is the number of lines of the service's output in a report.
+const FewLines = 10
+
+// Access lists the same clients in the report of a failure, unless its message has them.
+func (o *Outcome) Access() (text string) {
+	for _, r := range o.Result.Restricted {
+		if !strings.Contains(o.Fails[0].Text, r.String()) {
+			text += "access: " + r.String() + "\n"
+		}
+	}
+	return text
+}
+
+// ClockNotes returns the lines of a failure's report about such a call.
+func (o *Outcome) ClockNotes() (text string) {
+	for _, gap := range xslices.Filter(o.Gaps, func(s verdict.Shortfall) bool { return s.Subject == RealClock }) {
+		text += "note:   this may be the cause: " + gap.Text + "\n"
+	}
+	return text
+}
+
+// RealServers names the real servers that the run has used.
+func (o *Outcome) RealServers() string {
+	return "the run uses " + strings.Join(o.Outside[:min(len(o.Outside), 3)], ", ") + ", outside the simulation. " + RealServerText
+}
+
+// StoryText returns a story in at most n lines. If it leads the report, it also gets the run's faults, unless they are many.
+func (o *Outcome) StoryText(s explain.Story, n int, leadsReport bool) string {
+	cause, fix := promise.Labelled("cause", s.Why), promise.Labelled("fix", strings.TrimSuffix(s.Should, "."))
+	s = s.Short(n - strings.Count(cause+fix, "\n"))
+	if planned := o.Struck(); leadsReport && len(planned) <= promise.MostNeeded {
+		// The story tells a compound fault that it blames in the right order with the other events of that instant.
+		isUntold := func(f promise.Fault) bool {
+			return len(o.Script.Steps.Of(f)) == 0 || !slices.ContainsFunc(s.Steps, func(x explain.Step) bool { return x.At == f.At })
+		}
+		s, o.faultsInStory = s.WithFaults(o.Script.faultSteps(xslices.Filter(planned, isUntold))), planned
+	}
+	if leadsReport {
+		o.Leading = s
+	}
+	return strings.TrimPrefix(cause+promise.Steps(s.Steps)+fix, "\n") + "\n"
+}

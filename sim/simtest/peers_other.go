@@ -1,5 +1,0 @@
-//go:build !unix
-
-package simtest
-
-func realPeers() []string { return nil }
