@@ -36,12 +36,12 @@ func (x *snapshot) addProducers() {
 	for i := range p.Clients {
 		if c := &p.Clients[i]; c.Role == workload.Producer || c.Role == workload.Transactor {
 			configs := []string{"acks=" + map[int]string{-1: "all", 0: "0", 1: "1"}[c.Acks]}
-			x.Producers = append(x.Producers, x.producer(Producer{Name: c.Name, Configs: configs, Rate: float64(c.Rate)}))
+			x.Producers = append(x.Producers, Producer{Name: c.Name, State: x.w.condition(c.Name), Configs: configs, Rate: float64(c.Rate), To: []Sends{}})
 		}
 	}
 	for _, m := range x.w.stage.Producers() {
 		l := m.Load()
-		out := Producer{Name: m.Name(), Topic: l.Topic}
+		out := Producer{Name: m.Name(), State: x.w.condition(m.Name()), Topic: l.Topic, To: []Sends{}}
 		if l.Every > 0 {
 			out.Rate = math.Round(1000*float64(clock.Second)/float64(l.Every)) / 1000
 		}
@@ -49,34 +49,9 @@ func (x *snapshot) addProducers() {
 		if out.Configs = list; start != nil {
 			out.Txn = start.Value("transactional.id", "")
 		}
-		x.Producers = append(x.Producers, x.producer(out))
+		x.Producers = append(x.Producers, out)
 	}
-}
-
-// producer adds the counts of a producer.
-func (x *snapshot) producer(out Producer) Producer {
-	out.State, out.To = x.w.condition(out.Name), []Sends{}
-	s := x.w.sends.of[out.Name]
-	if s == nil {
-		return out
-	}
-	out.Error = s.err
-	for i := range x.Partitions {
-		p := s.parts[x.Partitions[i].Name]
-		if p == nil {
-			continue
-		}
-		for len(p.recent) > 0 && p.recent[0] <= x.now.Add(-clock.Second) {
-			p.recent = p.recent[1:]
-		}
-		to := p.Sends
-		if to.Rate, to.Waiting = float64(len(p.recent)), int64(len(p.open)); to.Waiting > 0 {
-			to.Since = us(p.open[0])
-		}
-		out.Sent, out.Acked, out.Waiting, out.Failed = out.Sent+to.Sent, out.Acked+to.Acked, out.Waiting+to.Waiting, out.Failed+to.Failed
-		out.To, out.Lost = append(out.To, to), out.Lost+p.lost()
-	}
-	return out
+	x.countSends()
 }
 
 func (x *snapshot) addGroups() {
@@ -113,9 +88,10 @@ func (x *snapshot) group(name string, members []scripted.MemberState, p *plan.Pl
 		}
 	}
 	for _, m := range members {
-		r := entry(x.w.reads, m.Name)
 		_, isMember := coordinator.Owns[m.Name]
-		out := Member{Name: m.Name, State: x.w.condition(m.Name), Outside: found && !isMember, Partitions: []string{}, Received: r.received, Again: r.again, Working: int64(m.Working)}
+		out := Member{Name: m.Name, State: x.w.condition(m.Name), Outside: found && !isMember, Partitions: []string{}, Working: int64(m.Working)}
+		counts := x.w.index.Consumers[int32(x.w.stage.NodeID(m.Name))]
+		out.Received, out.Again = counts.Received, counts.Again
 		out.Configs, _ = configs(p, m.Name)
 		if m.Err != nil {
 			out.Error = m.Err.Error()

@@ -11,12 +11,13 @@ import (
 	"trial/engine/kafka/view"
 	"trial/internal/phrase"
 	"trial/internal/record"
+	"trial/internal/report/recording"
 	"trial/internal/xslices"
 )
 
 // onFact follows the logs, and adds events for what people should notice.
 func (w *watch) onFact(at clock.Instant, node engine.NodeID, _ engine.Incarnation, f engine.Fact) {
-	if w.stage == nil {
+	if w.index.AddFact(recording.FactOf(at, node, f)); w.stage == nil {
 		return
 	}
 	name := w.stage.NodeName(node)
@@ -24,11 +25,7 @@ func (w *watch) onFact(at clock.Instant, node engine.NodeID, _ engine.Incarnatio
 	case view.Appended:
 		if p := w.partition(f.TP); p != "" {
 			w.changes++
-			w.tail(name, p).add(f.Data, f.Last+1, func(r *record.Record) {
-				if f.AsLeader {
-					w.sends.onAppended(&f, r)
-				}
-			})
+			w.tail(name, p).add(f.Data, f.Last+1)
 		}
 	case view.HWMoved:
 		if p := w.partition(f.TP); p != "" {
@@ -55,7 +52,10 @@ func (w *watch) onFact(at clock.Instant, node engine.NodeID, _ engine.Incarnatio
 		if p := w.partition(f.TP); p != "" {
 			w.marks = append(w.marks, Mark{At: us(at), Text: name + " leads " + p, Kind: "election"})
 			w.add(Event{At: us(at), Text: fmt.Sprintf("%s leads %s, leader epoch %d", name, p, f.LeaderEpoch), Node: name, Partition: p})
-			w.sends.onLeader(at, name, p, &f)
+			all := w.index.Named(f.TP).Elections
+			if loss := w.lossAt(all[len(all)-1]); loss != "" {
+				w.add(Event{At: us(at), Text: loss, Tone: "bad", Node: name, Partition: p})
+			}
 		}
 	case view.QuorumRole:
 		if f.Role == "leader" && f.Epoch > w.quorum {
@@ -71,9 +71,6 @@ func (w *watch) onFact(at clock.Instant, node engine.NodeID, _ engine.Incarnatio
 
 // onMetadata adds events for changes that the controller has committed.
 func (w *watch) onMetadata(at clock.Instant, _ engine.NodeID, was, now engine.Fact) {
-	if f, ok := now.(view.PartitionRegistered); ok && w.partition(f.TP) != "" {
-		w.committed[w.partition(f.TP)] = f
-	}
 	if w.stage == nil {
 		return
 	}
@@ -96,7 +93,7 @@ func (w *watch) onMetadata(at clock.Instant, _ engine.NodeID, was, now engine.Fa
 		if f.Removed || known && before.Fenced == f.Fenced {
 			return
 		}
-		if b := w.names([]int32{f.ID}); f.Fenced && known {
+		if b := w.name(f.ID); f.Fenced && known {
 			w.add(Event{At: us(at), Text: "the controller fences " + b, Tone: "bad", Node: b})
 		} else if !f.Fenced {
 			w.add(Event{At: us(at), Text: "the controller unfences " + b, Tone: "good", Node: b})
@@ -106,8 +103,6 @@ func (w *watch) onMetadata(at clock.Instant, _ engine.NodeID, was, now engine.Fa
 
 // forget removes a deleted partition. A topic that is created again has the same names.
 func (w *watch) forget(partition string) {
-	delete(w.committed, partition)
-	delete(w.sends.logs, partition)
 	p := w.stage.Plan()
 	for _, node := range p.BrokerNames() {
 		delete(w.logs, replica{node, partition})
@@ -159,7 +154,7 @@ func memberName(id string) string {
 }
 
 func (w *watch) names(ids []int32) string {
-	list := xslices.Map(ids, func(id int32) string { return w.stage.NodeName(engine.NodeID(id)) })
+	list := xslices.Map(ids, w.name)
 	slices.Sort(list)
 	return strings.Join(list, ", ")
 }
@@ -175,15 +170,14 @@ const maxRecords = 40
 
 func (w *watch) tail(node, partition string) *tail { return entry(w.logs, replica{node, partition}) }
 
-// add appends a batch, and calls each for its records.
-func (t *tail) add(data []byte, end int64, each func(*record.Record)) {
+// add appends a batch.
+func (t *tail) add(data []byte, end int64) {
 	t.end = end
 	batch, _, err := record.Next(data)
 	if err != nil {
 		return
 	}
 	_ = batch.Each(func(r record.Record) error { // an error means a corrupt batch, which has no records to show
-		each(&r)
 		x := describe(&r)
 		if x.Offset = r.Offset; batch.Control() {
 			x = Record{Offset: r.Offset, Control: "abort"}

@@ -147,10 +147,7 @@ type Producer struct {
 type Sends struct {
 	Partition string  `json:"partition"`
 	Rate      float64 `json:"rate"` // records a second, in the last second
-	Sent      int64   `json:"sent"`
-	Acked     int64   `json:"acked"`
 	Waiting   int64   `json:"waiting"`
-	Failed    int64   `json:"failed"`
 	Since     int64   `json:"since,omitempty"` // µs: when the oldest waiting record was sent
 }
 
@@ -243,7 +240,6 @@ type Mark struct {
 type Rate struct {
 	Width int64   `json:"width"` // µs of one bar
 	Acked []int64 `json:"acked"`
-	Read  []int64 `json:"read"`
 }
 
 // Line is a line of the plan that a person can read and remove.

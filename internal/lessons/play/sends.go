@@ -9,124 +9,82 @@ import (
 
 	"trial/checks/history"
 	"trial/clock"
-	"trial/engine"
 	"trial/internal/phrase"
 	"trial/internal/record"
+	"trial/internal/report/recording"
 	"trial/internal/wire"
-	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scripted"
 )
 
-// sends follows the records of all producers.
-type sends struct {
-	w       *watch
-	open    map[int64]*sending // by operation
-	records map[history.RecordID]*sending
-	of      map[string]*sender    // by client
-	logs    map[string]*leaderLog // by partition
-	latest  *loss                 // nil without one
-}
-
-// sending is a record that a producer has sent.
-type sending struct {
-	client, partition string
-	op                int64
-	at, succeeded     clock.Instant // succeeded is 0 unless its result was no error
-	acks              int8
-	from              *sent
-	log               *leaderLog
-	copies            int   // in log; a retry can add one
-	offset            int64 // of the first copy
-}
-
-// sender is a producer with its records by partition.
-type sender struct {
-	parts map[string]*sent
-	err   string
-}
-
-type sent struct {
-	Sends
-	open   []clock.Instant // when the records without a result were sent, in order
-	recent []clock.Instant // when the records of the last second were sent
-
-	missing map[*sending]bool // that have succeeded, but have no copy in the log
-	stored  int64             // the latest operation whose record has reached the log
-}
-
-func (s *sends) part(client, partition string) *sent {
-	if s.of[client] == nil {
-		s.of[client] = &sender{parts: map[string]*sent{}}
-	}
-	p := entry(s.of[client].parts, partition)
-	if p.Partition == "" {
-		p.Partition, p.missing = partition, map[*sending]bool{}
-	}
-	return p
-}
-
 func (w *watch) onHistory(e history.Event) {
-	if w.stage == nil {
+	w.index.AddEvent(&e)
+	if e.Kind == history.SendInvoked || e.Kind == history.SendDone || e.Kind == history.Delivered {
+		w.changes++
+	}
+	if e.Kind != history.SendDone || e.Outcome == history.OK {
 		return
 	}
-	switch e.Kind {
-	case history.SendInvoked:
-		w.sends.begin(e)
-	case history.SendDone:
-		w.sends.end(e)
-	case history.Delivered, history.Processed, history.ClientCrashed:
-		w.onRead(e)
+	client := w.name(e.Client)
+	if w.failures[client]++; w.failures[client] == 1 || w.failures[client]%100 == 0 {
+		w.add(Event{At: us(e.At), Text: client + " has " + phrase.Count(w.failures[client], "record") + " without an acknowledgement: " + failure(e.Err), Tone: "bad", Node: client})
 	}
 }
 
-func (w *watch) nameOf(topic history.TopicID, partition int32) string {
-	name, known := w.topics[topic]
-	if !known {
-		for _, t := range w.stage.Topics() {
-			w.topics[t.ID] = t.Name
-		}
-		name = w.topics[topic]
+// countSends adds the records of the run to their producers.
+func (x *snapshot) countSends() {
+	producers := map[int32]*Producer{}
+	for i := range x.Producers {
+		producers[int32(x.w.stage.NodeID(x.Producers[i].Name))] = &x.Producers[i]
 	}
-	return plan.PartitionName(name, partition)
+	for _, part := range x.w.partitions() {
+		for _, r := range part.Records {
+			if p := producers[r.Client]; p != nil {
+				p.count(r, x.now)
+			}
+		}
+	}
 }
 
-func (s *sends) begin(e history.Event) {
-	o := &sending{client: s.w.stage.NodeName(engine.NodeID(e.Client)), partition: s.w.nameOf(e.Topic, e.Partition), op: e.Op, at: e.At, acks: e.Acks}
-	p := s.part(o.client, o.partition)
-	s.open[e.Op], s.records[e.Record], o.from, o.log = o, o, p, entry(s.logs, o.partition)
-	p.Sent++
-	p.open = append(p.open, e.At)
-	p.recent = append(p.recent, e.At)
-	s.w.changes++
-}
-
-func (s *sends) end(e history.Event) {
-	o := s.open[e.Op]
-	if o == nil {
-		return
+// count adds a record. Those of one partition come in a row.
+func (p *Producer) count(r *recording.Record, now clock.Instant) {
+	if n := len(p.To); n == 0 || p.To[n-1].Partition != r.Partition.Name {
+		p.To = append(p.To, Sends{Partition: r.Partition.Name})
 	}
-	delete(s.open, e.Op)
-	p := o.from
-	if i := slices.Index(p.open, o.at); i >= 0 {
-		p.open = slices.Delete(p.open, i, i+1)
+	to := &p.To[len(p.To)-1]
+	if p.Sent++; r.Sent > now.Add(-clock.Second) {
+		to.Rate++
 	}
-	s.w.changes++
-	if e.Outcome != history.OK {
-		if p.Failed++; e.Err != 0 {
-			s.of[o.client].err = failure(e.Err)
+	switch {
+	case r.IsWaiting():
+		p.Waiting, to.Waiting, to.Since = p.Waiting+1, to.Waiting+1, cmp.Or(to.Since, us(r.Sent))
+	case r.Outcome != history.OK:
+		if p.Failed++; r.Err != 0 {
+			p.Error = failure(r.Err)
 		}
-		if p.Failed == 1 || p.Failed%100 == 0 {
-			s.w.add(Event{At: us(e.At), Text: o.client + " has " + phrase.Count(p.Failed, "record") + " for " + o.partition + " without an acknowledgement: " + failure(e.Err), Tone: "bad", Node: o.client, Partition: o.partition})
-		}
-		return
-	}
-	if o.acks != 0 {
+	case r.IsAcked():
 		p.Acked++
 	}
-	s.w.rate.add(e.At, 1, 0)
-	if o.succeeded = e.At; o.copies == 0 {
-		p.missing[o] = true
+	if r.IsMissing() {
+		p.Lost++
 	}
+}
+
+// maxBars is the number of bars in a state.
+const maxBars = 240
+
+// rate counts the successful sends over time.
+func (w *watch) rate() Rate {
+	width := 250 * clock.Millisecond
+	for clock.Duration(w.stage.Now())/width >= maxBars {
+		width *= 2
+	}
+	bars := make([]int64, 1+clock.Duration(w.stage.Now())/width)
+	for _, r := range w.index.Records {
+		if r.Outcome == history.OK {
+			bars[min(int(clock.Duration(r.Done)/width), len(bars)-1)]++ // the clock of a client may be ahead
+		}
+	}
+	return Rate{Width: us(clock.Instant(width)), Acked: bars}
 }
 
 // whereabouts says what has become of a record of a "send" action.
@@ -135,13 +93,13 @@ func (x *snapshot) whereabouts(m *scripted.Sent) string {
 	if len(m.Key) > 0 {
 		what = "Key " + text(m.Key)
 	}
-	o := x.w.sends.records[m.Record]
-	switch {
-	case o != nil && o.isLost():
+	switch r := x.w.index.Record(m.Record); {
+	case r != nil && r.IsMissing():
 		return what + " was lost."
-	case o != nil && o.copies > 0:
-		committed := m.OK() && o.acks < 0 || slices.ContainsFunc(x.Partitions, func(p Partition) bool { return p.Name == o.partition && o.offset < p.HW })
-		return fmt.Sprintf("%s went to %s, offset %d, and is %s.", what, o.partition, o.offset, map[bool]string{true: "committed", false: "not committed yet"}[committed])
+	case r != nil && r.Copies() != nil && r.LostBy() == nil:
+		offset := r.Copies()[len(r.Copies())-1].Offset
+		committed := m.OK() && r.Acks < 0 || slices.ContainsFunc(x.Partitions, func(p Partition) bool { return p.Name == r.Partition.Name && offset < p.HW })
+		return fmt.Sprintf("%s went to %s, offset %d, and is %s.", what, r.Partition.Name, offset, map[bool]string{true: "committed", false: "not committed yet"}[committed])
 	case m.Err != nil:
 		return what + " has no acknowledgement: " + m.Err.Error() + "."
 	}

@@ -368,7 +368,7 @@ func (s *Session) State() *State {
 	if s.old != nil {
 		history = s.old
 	}
-	out.Marks, out.Rate = history.allMarks(max(s.end, now)), history.rate.state()
+	out.Marks, out.Rate = history.allMarks(max(s.end, now)), history.rate()
 	if err := s.stage.Err(); err != nil {
 		out.Over, out.Speed = true, 0
 		out.Verdict = Verdict{Tone: "broken", Headline: err.Error(), Rule: "The run has ended."}

@@ -19,6 +19,9 @@ type sharing struct {
 	archived []Shared // the latest ones
 }
 
+// reading counts the records of a share consumer.
+type reading struct{ received, again, accepted, released, rejected int64 }
+
 // The limits of a state for each partition of a share group.
 const maxArchived, maxShared = 20, 60
 
@@ -32,7 +35,6 @@ func (w *watch) onShare(at clock.Instant, f *view.ShareRecordsChanged) {
 	r, text := entry(w.reads, who), ""
 	switch w.changes++; f.Cause {
 	case view.ShareFetched:
-		w.rate.add(at, 0, n)
 		if r.received += n; f.Deliveries > 1 {
 			r.again += n
 		}

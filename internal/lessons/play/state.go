@@ -1,8 +1,6 @@
 package play
 
 import (
-	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -98,10 +96,8 @@ func (x *snapshot) addPartitions() {
 			logs[replica{r.Node, plan.PartitionName(r.Topic, r.Partition)}] = r
 		}
 	}
-	for _, p := range slices.SortedFunc(maps.Values(x.w.committed), func(a, b view.PartitionRegistered) int {
-		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
-	}) {
-		x.Topics, x.Partitions = xslices.AppendNew(x.Topics, p.Topic), append(x.Partitions, x.partition(&p, logs))
+	for _, p := range x.w.partitions() {
+		x.Topics, x.Partitions = xslices.AppendNew(x.Topics, p.Topic), append(x.Partitions, x.partition(&p.PartitionRegistered, logs))
 	}
 }
 

@@ -22,12 +22,7 @@ func TestOwnersAreThoseOfTheCoordinator(t *testing.T) {
 	for _, fault := range []string{"pause+billing-2", "hold+heartbeat+from+billing-2+for+20s"} {
 		s := session(t)
 		g := open(t, s, "story=cluster&do=3s+"+fault+"&at=13s").Groups[0]
-		var assigned view.GroupAssigned
-		for _, f := range recording.Run(s.Plan()).Facts {
-			if x, ok := f.Fact.(view.GroupAssigned); ok && f.At <= s.stage.Now() {
-				assigned = x
-			}
-		}
+		assigned, _, _ := recording.Run(s.Plan()).Facts.Until(s.stage.Now()).Last[view.GroupAssigned]()
 		if g.State != "stable" || g.Generation != assigned.Generation || len(assigned.Members) != 1 || !g.Members[1].Outside || len(g.Members[1].Partitions) > 0 {
 			t.Fatalf("%s: %+v, but the coordinator has %+v", fault, g, assigned)
 		}

@@ -105,7 +105,7 @@ func (t *traffic) onResponse(f sim.Frame, arrives clock.Instant) {
 	case *kmsg.ShareFetchResponse:
 		for _, rt := range resp.Topics {
 			for _, rp := range rt.Partitions {
-				m := Moving{What: "deliver", Partition: t.w.nameOf(rt.TopicID, rp.Partition)}
+				m := Moving{What: "deliver", Partition: t.w.index.Partition(rt.TopicID, rp.Partition).Name}
 				for _, r := range rp.AcquiredRecords { // the batches may have further records
 					m.Records += int(r.LastOffset - r.FirstOffset + 1)
 				}
@@ -131,7 +131,7 @@ func (t *traffic) onResponse(f sim.Frame, arrives clock.Instant) {
 
 func (t *traffic) partition(topic string, id [16]byte, partition int32) string {
 	if topic == "" {
-		return t.w.nameOf(id, partition)
+		return t.w.index.Partition(id, partition).Name
 	}
 	return plan.PartitionName(topic, partition)
 }

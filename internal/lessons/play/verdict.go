@@ -24,8 +24,7 @@ func (x *snapshot) verdict() Verdict {
 	v := Verdict{Tone: "kept", Rule: "All acknowledged records are still there."}
 	if lost > 0 {
 		v.Tone, v.Rule = "allowed", fmt.Sprintf("%s %s lost so far without an error, as Kafka allows.", phrase.Count(lost, "record"), wasWere(lost))
-		if l := x.w.sends.latest; l != nil && x.now < l.at.Add(lossShown) {
-			v.Headline = l.sentence()
+		if v.Headline = x.latestLoss(); v.Headline != "" {
 			return v
 		}
 	}

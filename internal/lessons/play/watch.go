@@ -1,13 +1,16 @@
 package play
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	"trial/checks"
-	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/internal/report/recording"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
@@ -15,27 +18,24 @@ import (
 
 // watch collects what happens in a run, for the states.
 type watch struct {
-	stage     *run.Stage
-	events    []Event // the latest ones
-	changes   int64   // number of events and record movements so far
-	marks     []Mark  // without those of faults
-	spans     run.FaultSpans
-	committed map[string]view.PartitionRegistered // by partition; it outlasts the brokers
-	failed    error                               // of the latest action
-	sent      *scripted.Sent                      // by the latest "send" action
-	sentAt    clock.Instant
-	rate      rate
-	since     map[string]clock.Instant // the latest change of each node
-	logs      map[replica]*tail
-	sends     sends
-	reads     map[string]*reading // client -> its records
-	offsets   map[groupPartition]int64
-	processed map[groupPartition]int64 // next offset after the processed records
-	shares    map[groupPartition]*sharing
-	topics    map[[16]byte]string
-	quorum    int32         // epoch of the latest active controller in events
-	elected   clock.Instant // when it was elected
-	traffic   traffic
+	stage    *run.Stage
+	index    *recording.Index
+	events   []Event // the latest ones
+	changes  int64   // number of events and record movements so far
+	marks    []Mark  // without those of faults
+	spans    run.FaultSpans
+	failed   error          // of the latest action
+	sent     *scripted.Sent // by the latest "send" action
+	sentAt   clock.Instant
+	since    map[string]clock.Instant // the latest change of each node
+	logs     map[replica]*tail
+	failures map[string]int64    // sends, by client
+	reads    map[string]*reading // by share consumer
+	offsets  map[groupPartition]int64
+	shares   map[groupPartition]*sharing
+	quorum   int32         // epoch of the latest active controller in events
+	elected  clock.Instant // when it was elected
+	traffic  traffic
 }
 
 type replica struct{ node, partition string }
@@ -44,11 +44,9 @@ type groupPartition struct{ group, partition string }
 
 func newWatch() *watch {
 	w := &watch{
-		since: map[string]clock.Instant{}, committed: map[string]view.PartitionRegistered{},
-		logs: map[replica]*tail{}, reads: map[string]*reading{}, offsets: map[groupPartition]int64{}, processed: map[groupPartition]int64{},
-		shares: map[groupPartition]*sharing{}, topics: map[[16]byte]string{}, rate: newRate(),
+		index: new(recording.Recording).Index(), since: map[string]clock.Instant{}, logs: map[replica]*tail{}, failures: map[string]int64{},
+		reads: map[string]*reading{}, offsets: map[groupPartition]int64{}, shares: map[groupPartition]*sharing{},
 	}
-	w.sends = sends{w: w, open: map[int64]*sending{}, of: map[string]*sender{}, records: map[history.RecordID]*sending{}, logs: map[string]*leaderLog{}}
 	w.traffic = traffic{w: w, beats: map[engine.NodeID]clock.Instant{}}
 	return w
 }
@@ -77,7 +75,7 @@ func (w *watch) onChange(e checks.FaultEvent) {
 	}
 	switch e.Kind {
 	case checks.Kill, checks.PowerFail, checks.Stop, checks.Restart, checks.Pause, checks.Resume:
-		name := w.stage.NodeName(engine.NodeID(e.Node))
+		name := w.name(e.Node)
 		w.since[name] = e.At
 		text, tone := map[checks.FaultKind]string{
 			checks.Kill: "is killed", checks.PowerFail: "loses power", checks.Stop: "shuts down", checks.Restart: "starts", checks.Pause: "is paused", checks.Resume: "continues",
@@ -179,8 +177,18 @@ func (w *watch) partition(tp view.TP) string {
 	if strings.HasPrefix(tp.Topic, "__") {
 		return ""
 	}
-	w.topics[tp.ID] = tp.Topic
 	return plan.PartitionName(tp.Topic, tp.Partition)
 }
+
+// partitions returns the partitions that the page shows, by topic and number.
+func (w *watch) partitions() []*recording.Partition {
+	list := xslices.Filter(w.index.Partitions, func(p *recording.Partition) bool { return p.Replicas != nil && !p.Removed && w.partition(p.TP) != "" })
+	slices.SortFunc(list, func(a, b *recording.Partition) int {
+		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+	})
+	return list
+}
+
+func (w *watch) name(node int32) string { return w.stage.NodeName(engine.NodeID(node)) }
 
 func us(at clock.Instant) int64 { return int64(at) / int64(clock.Microsecond) }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/checks/history"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
@@ -38,7 +37,7 @@ func (r *Run) deliveries(consumer string) (d deliveries) {
 
 // passed returns a function that reports whether the group of a consumer is past a record.
 func (r *Run) passed(consumer string) func(*scripted.Sent) bool {
-	next, stored := map[string]int64{}, r.stored()
+	next := map[string]int64{}
 	reach := func(topic string, partition int32, offset int64) {
 		name := plan.PartitionName(topic, partition)
 		next[name] = max(next[name], offset)
@@ -52,7 +51,7 @@ func (r *Run) passed(consumer string) func(*scripted.Sent) bool {
 		}
 	}
 	return func(s *scripted.Sent) bool {
-		offsets := stored[s.Record]
+		offsets := r.final.Final(s.Record)
 		return s.OK() && len(offsets) > 0 && offsets[0] < next[plan.PartitionName(s.Topic, s.Partition)]
 	}
 }
@@ -78,21 +77,9 @@ func (d *deliveries) count(s *scripted.Sent, n int) {
 	}
 }
 
-// stored returns the offsets of each record in the final read of all partitions.
-func (r *Run) stored() map[history.RecordID][]int64 {
-	offsets := map[history.RecordID][]int64{}
-	for i := range r.Recording.History {
-		if e := &r.Recording.History[i]; e.Kind == history.Dumped {
-			offsets[e.Record] = append(offsets[e.Record], e.Offset)
-		}
-	}
-	return offsets
-}
-
 // lost returns the records that a producer sent without an error, and that the final read lacks. So it does not depend on any consumer.
 func (r *Run) lost(producer string) []*scripted.Sent {
-	stored := r.stored()
-	return slices.DeleteFunc(r.sent(producer), func(s *scripted.Sent) bool { return !s.OK() || stored[s.Record] != nil })
+	return slices.DeleteFunc(r.sent(producer), func(s *scripted.Sent) bool { return !s.OK() || r.final.Final(s.Record) != nil })
 }
 
 // acknowledged returns the records of a producer for which it got a response without an error.

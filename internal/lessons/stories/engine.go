@@ -99,8 +99,10 @@ func (r *Run) ackedIn(producer string, caption int) int {
 // electedAfter returns the time from a caption to the next change of a leader.
 func (r *Run) electedAfter(caption int) (clock.Duration, bool) {
 	from := r.before(caption).at
-	if e := xslices.Find(r.elections(), func(e *election) bool { return e.at > from }); e != nil {
-		return e.at.Sub(from), true
+	for _, e := range r.elections() {
+		if e.At > from {
+			return e.At.Sub(from), true
+		}
 	}
 	return 0, false
 }

@@ -1,6 +1,7 @@
 package stories
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -14,43 +15,31 @@ import (
 // internal reports whether a topic is one of Kafka's own.
 func internal(topic string) bool { return strings.HasPrefix(topic, "__") }
 
-// election is a change of the leader of a partition to another broker.
-type election struct {
-	view.BecameLeader
-	at clock.Instant
-}
-
 // elections returns the changes of leaders in the topics of the story.
-func (r *Run) elections() (list []election) {
-	leaders := map[view.TP]string{}
-	for _, f := range r.facts {
-		if l, ok := f.Fact.(view.BecameLeader); ok && !internal(l.Topic) {
-			name := r.Recording.Name(int32(f.Node))
-			if old := leaders[l.TP]; old != "" && old != name {
-				list = append(list, election{l, f.At})
+func (r *Run) elections() (list []*recording.Election) {
+	for _, p := range r.index.Partitions {
+		for i, e := range p.Elections {
+			if i > 0 && e.Leader != p.Elections[i-1].Leader && !internal(p.Topic) {
+				list = append(list, e)
 			}
-			leaders[l.TP] = name
 		}
 	}
+	slices.SortStableFunc(list, func(a, b *recording.Election) int { return cmp.Compare(a.At, b.At) })
 	return list
 }
 
 // truncated reports whether a replica of a topic has removed records from the end of its log.
 func (r *Run) truncated(topic string) bool {
-	return slices.ContainsFunc(r.facts, func(f recording.Fact) bool {
-		t, ok := f.Fact.(view.Truncated)
-		return ok && t.Topic == topic && t.To < t.End
-	})
+	_, at, _ := r.facts.First(func(t view.Truncated) bool { return t.Topic == topic && t.To < t.End })
+	return at >= 0
 }
 
 // removed returns when the coordinator first removed a consumer for a reason of view.GroupMemberRemoved.
 func (r *Run) removed(consumer, why string) (at clock.Instant, ok bool) {
-	for _, f := range r.facts {
-		if g, ok := f.Fact.(view.GroupMemberRemoved); ok && g.Why == why && r.Recording.Name(r.Recording.Member(g.ID)) == consumer {
-			return f.At, true
-		}
-	}
-	return 0, false
+	_, at, _ = r.facts.First(func(g view.GroupMemberRemoved) bool {
+		return g.Why == why && r.Recording.Name(r.Recording.Member(g.ID)) == consumer
+	})
+	return at, at >= 0
 }
 
 // revoked returns how many partitions the members of a group have given back after an instant.

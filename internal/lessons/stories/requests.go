@@ -1,13 +1,13 @@
 package stories
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/checks/history"
 	"trial/clock"
 	"trial/internal/phrase"
 	"trial/internal/report/recording"
@@ -101,20 +101,14 @@ func (r *Run) firstAck(producer string) (at clock.Instant, ok bool) {
 	return at, at < forever
 }
 
-// sendTimes returns the time of the call of send for each record.
-func (r *Run) sendTimes() map[history.RecordID]clock.Instant {
-	at := map[history.RecordID]clock.Instant{}
-	for i := range r.history {
-		if e := &r.history[i]; e.Kind == history.SendInvoked {
-			at[e.Record] = e.At
-		}
-	}
-	return at
+// sentAt returns the time of the call of send, or 0 if the client has not accepted the record yet.
+func (r *Run) sentAt(s *scripted.Sent) clock.Instant {
+	return cmp.Or(r.index.Record(s.Record), &recording.Record{}).Sent
 }
 
 // latency returns the median time between send and acknowledgement of records, or 0 without any.
-func latency(sent []*scripted.Sent, at map[history.RecordID]clock.Instant) clock.Duration {
-	times := xslices.Map(sent, func(s *scripted.Sent) clock.Duration { return s.At.Sub(at[s.Record]) })
+func (r *Run) latency(sent []*scripted.Sent) clock.Duration {
+	times := xslices.Map(sent, func(s *scripted.Sent) clock.Duration { return s.At.Sub(r.sentAt(s)) })
 	if len(times) == 0 {
 		return 0
 	}

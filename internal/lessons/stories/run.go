@@ -21,12 +21,14 @@ type Run struct {
 	Plan      plan.Plan
 	Recording *recording.Recording
 	Answer    Answer
+	final     *recording.Index // after the final read
 
 	// The state at the end of the story. The recording continues until the cluster has recovered and was read.
 	phases    []phase
 	producers []producer
 	history   []history.Event
-	facts     []recording.Fact
+	facts     recording.Facts
+	index     *recording.Index
 	calls     []recording.Request // see clientAPIs
 	useless   []run.Acted         // actions without an effect
 	printed   []string            // the records that old consumers have printed
@@ -82,7 +84,7 @@ func (s *Story) Run(p plan.Plan) *Run {
 	whole := stage.Err() == nil
 	r.keepState(stage)
 	r.Recording.Result = stage.Finish()
-	r.Recording.Checked = r.Recording.Result
+	r.Recording.Checked, r.final = r.Recording.Result, r.Recording.Index()
 	if v := r.Recording.Result.Verdict; v != run.Pass && v != run.Empty { // a run with acks=0 and no consumer is empty
 		r.Answer.surprise("The run did not end as it should: " + r.Recording.Result.Sentence())
 	}
@@ -99,6 +101,7 @@ func (s *Story) Run(p plan.Plan) *Run {
 // keepState copies what the rest of the run would change.
 func (r *Run) keepState(stage *run.Stage) {
 	r.history, r.facts, r.calls = r.Recording.History, r.Recording.Facts, r.Recording.Requests(0, forever, clientAPIs...)
+	r.index = r.Recording.Index()
 	for _, p := range stage.Producers() {
 		own := producer{name: p.Name()}
 		for _, s := range p.Sent() {

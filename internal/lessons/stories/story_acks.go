@@ -42,11 +42,11 @@ do 22s consumer reader group.id=readers topics=events auto.offset.reset=earliest
 			with[acks] = append(with[acks], name)
 			a.row(name, acks, len(r.sent(name)), acked, len(r.lost(name)))
 		}
-		elections, times := r.elections(), r.sendTimes()
-		elected := len(elections) > 0 && elections[0].at < r.before(3).at
+		elections := r.elections()
+		elected := len(elections) > 0 && elections[0].At < r.before(3).at
 		a.show("elected", elected)
 		a.show("behind", slices.ContainsFunc(r.sent(), func(s *scripted.Sent) bool {
-			return times[s.Record] > r.before(1).at && times[s.Record] < r.before(2).at
+			return r.sentAt(s) > r.before(1).at && r.sentAt(s) < r.before(2).at
 		}))
 		for _, acks := range []string{"0", "1", "all"} {
 			var lost []*scripted.Sent
@@ -63,7 +63,7 @@ do 22s consumer reader group.id=readers topics=events auto.offset.reset=earliest
 				a.claim(len(lost) > 0 && elected && !slices.ContainsFunc(lost, func(s *scripted.Sent) bool { return s.Offset < elections[0].Start }),
 					"acks=1: the leader acknowledges a record before the other replicas have it. "+count(len(lost), "acknowledged record")+" existed only there. The next leader does not have them, so they are lost.", observed)
 			default:
-				again := elected && slices.ContainsFunc(sent, func(s *scripted.Sent) bool { return s.Attempts > 1 && s.At > elections[0].at })
+				again := elected && slices.ContainsFunc(sent, func(s *scripted.Sent) bool { return s.Attempts > 1 && s.At > elections[0].At })
 				a.claim(len(lost) == 0 && xslices.Count(sent, (*scripted.Sent).OK) == len(sent),
 					"acks=all: a record is acknowledged when all in-sync replicas have it."+when(again, " The producer sent the other ones again, to the new leader.")+" Nothing was lost.", observed)
 			}

@@ -25,11 +25,11 @@ do 1s producer p4 topic=orders rate=500 records=500 linger.ms=100 batch.size=300
 `,
 	answer: func(r *Run, a *Answer) {
 		a.row("producer", "linger.ms", "batch.size", "requests", "records in each", "response after")
-		n, wait, at := map[string]int{}, map[string]clock.Duration{}, r.sendTimes()
+		n, wait := map[string]int{}, map[string]clock.Duration{}
 		linger := func(p string) string { return r.setting(p, "linger.ms", "5") }
 		size := func(p string) string { return r.setting(p, "batch.size", "16384") }
 		for _, p := range []string{"p1", "p2", "p3", "p4"} {
-			n[p], wait[p] = r.produceRequests(p), latency(r.acknowledged(p), at)
+			n[p], wait[p] = r.produceRequests(p), r.latency(r.acknowledged(p))
 			response := "-"
 			if wait[p] > 0 {
 				response = seconds(wait[p])

@@ -44,18 +44,10 @@ do 34s consumer reader group.id=reader topics=u auto.offset.reset=earliest isola
 
 // results counts how many results of each record of the producers a consumer has read. A client of the plan wrote them.
 func (r *Run) results(consumer string) (d deliveries) {
-	from := map[history.RecordID]history.RecordID{}
 	times := map[history.RecordID]int{}
-	for i := range r.history {
-		switch e := &r.history[i]; e.Kind {
-		case history.SendInvoked:
-			if e.From != 0 {
-				from[e.Record] = e.From
-			}
-		case history.Delivered:
-			if r.Recording.Name(e.Client) == consumer {
-				times[from[e.Record]]++
-			}
+	for _, e := range r.history {
+		if x := r.index.Record(e.Record); x != nil && e.Kind == history.Delivered && r.Recording.Name(e.Client) == consumer {
+			times[x.From]++
 		}
 	}
 	for _, s := range r.sent() {

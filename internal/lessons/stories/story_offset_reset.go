@@ -26,7 +26,7 @@ do 8s consumer search group.id=search topics=orders
 `,
 	answer: func(r *Run, a *Answer) {
 		a.row("service", "auto.offset.reset", "records", "processed", "missed")
-		times, committed := r.sendTimes(), true
+		committed := true
 		for _, name := range []string{"audit", "search"} {
 			d, reset := r.deliveries(name), r.setting(name, "auto.offset.reset", "latest")
 			a.row(name, reset, d.sent, d.once+d.more, d.passed)
@@ -36,7 +36,7 @@ do 8s consumer search group.id=search topics=orders
 				continue
 			}
 			missed := r.sent()[:d.passed] // it began after them
-			joining := slices.ContainsFunc(missed, func(s *scripted.Sent) bool { return times[s.Record] > r.before(1).at })
+			joining := slices.ContainsFunc(missed, func(s *scripted.Sent) bool { return r.sentAt(s) > r.before(1).at })
 			a.claim(d.passed > 0 && len(r.end().member(name).skipped) > 0,
 				fmt.Sprintf("A group without committed offsets begins where auto.offset.reset says. %s missed %s%s.", name, count(d.passed, "record"), when(joining, ", also those that were sent while it joined")),
 				name+": "+d.String())

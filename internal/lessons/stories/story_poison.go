@@ -73,11 +73,7 @@ func (r *Run) triesOf(value string) (tries []try, last view.ShareRecordsChanged)
 		}
 	}
 	slices.SortStableFunc(tries, func(a, b try) int { return cmp.Compare(a.At, b.At) })
-	for _, f := range r.facts {
-		c, ok := f.Fact.(view.ShareRecordsChanged)
-		if !ok || c.Cause == view.ShareFetched {
-			continue
-		}
+	for _, c := range r.facts.All(func(c view.ShareRecordsChanged) bool { return c.Cause != view.ShareFetched }) {
 		if t := xslices.Find(tries, func(t *try) bool {
 			return t.Partition == c.Partition.Partition && c.First <= t.Offset && t.Offset <= c.Last && t.Deliveries == c.Deliveries
 		}); t != nil {
@@ -89,10 +85,8 @@ func (r *Run) triesOf(value string) (tries []try, last view.ShareRecordsChanged)
 
 // endOffset returns the highest high watermark that a partition of a topic had during the story.
 func (r *Run) endOffset(topic string) (end int64) {
-	for _, f := range r.facts {
-		if moved, ok := f.Fact.(view.HWMoved); ok && moved.Topic == topic {
-			end = max(end, moved.To)
-		}
+	for _, moved := range r.facts.All(func(f view.HWMoved) bool { return f.Topic == topic }) {
+		end = max(end, moved.To)
 	}
 	return end
 }

@@ -85,13 +85,12 @@ func (r *Run) longestWait(consumer string, from, until clock.Instant) (w wait) {
 			got[string(x.Value)] = x.At
 		}
 	}
-	times := r.sendTimes()
 	for _, s := range r.sent() {
 		at, known := got[string(s.Value)]
 		if !known {
 			at = r.end().at
 		}
-		if sent := times[s.Record]; s.OK() && sent >= from && sent < until && at.Sub(sent) > w.longest {
+		if sent := r.sentAt(s); s.OK() && sent >= from && sent < until && at.Sub(sent) > w.longest {
 			w = wait{at.Sub(sent), !known}
 		}
 	}

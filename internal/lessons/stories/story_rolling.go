@@ -26,9 +26,9 @@ do 1s consumer billing group.id=billing topics=orders auto.offset.reset=earliest
 do 8s roll n1, n2, n3 for 2s
 `,
 	answer: func(r *Run, a *Answer) {
-		times, slow := r.sendTimes(), clock.Duration(0)
+		slow := clock.Duration(0)
 		for _, s := range r.acknowledged("shop") {
-			slow = max(slow, s.At.Sub(times[s.Record]))
+			slow = max(slow, s.At.Sub(r.sentAt(s)))
 		}
 		stops := slices.DeleteFunc(slices.Clone(r.Recording.Exits), func(e recording.Exit) bool { return e.At > r.end().at || int32(e.Node) > r.Plan.Brokers })
 		if len(stops) < 3 {
@@ -44,7 +44,7 @@ do 8s roll n1, n2, n3 for 2s
 		a.claim(acked == d.sent && lost == 0 && slow < 5*clock.Second, "Nothing was lost, and the slowest acknowledgement took "+slowest+".", r.lossOf("shop")+when(acked > 0, " The slowest acknowledgement took "+slowest+"."))
 		// Without a handover, the controller elects a leader only after the session of the broker has expired.
 		moves := r.elections()
-		handedOver := len(moves) > 0 && len(stops) > 0 && moves[0].at < stops[0].At+second/4
+		handedOver := len(moves) > 0 && len(stops) > 0 && moves[0].At < stops[0].At+second/4
 		moved := "Partitions got a new leader " + count(len(moves), "time") + "."
 		a.claim(handedOver, "A broker that stops first hands its partitions over to other replicas (controlled.shutdown.enable). "+moved+
 			when(r.got("shop", kerr.NotLeaderForPartition), " Clients get NOT_LEADER_OR_FOLLOWER, ask for the new leader, and send again."), moved)

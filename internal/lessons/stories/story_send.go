@@ -26,14 +26,14 @@ do 16s set sync rate=0
 `,
 	answer: func(r *Run, a *Answer) {
 		a.row("application", "records a second", "sent", "failed", "errors seen")
-		times, failed, rate := r.sendTimes(), map[string]int{}, map[string]int{}
+		failed, rate := map[string]int{}, map[string]int{}
 		for _, name := range []string{"forget", "callback", "sync"} {
 			sent := r.sent(name)
 			for _, s := range sent {
 				if s.Err != nil {
 					failed[name]++
 				}
-				if at := times[s.Record]; at >= 3*second && at < 5*second {
+				if at := r.sentAt(s); at >= 3*second && at < 5*second {
 					rate[name]++
 				}
 			}

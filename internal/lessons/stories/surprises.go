@@ -94,7 +94,7 @@ func (r *Run) deletions() (texts []string) {
 }
 
 func (r *Run) producerSurprises(name string) (texts []string) {
-	sent, times, stored := r.sent(name), r.sendTimes(), r.stored()
+	sent := r.sent(name)
 	if len(sent) == 0 {
 		return []string{name + " sent no record."}
 	}
@@ -108,13 +108,13 @@ func (r *Run) producerSurprises(name string) (texts []string) {
 	recent := func(at clock.Instant) bool { return r.end().at.Sub(at) <= long }
 	active := slices.ContainsFunc(sent, func(s *scripted.Sent) bool { return s.Done() && recent(s.At) })
 	waits := func(s *scripted.Sent) bool { // a record has no time of its own before the client has accepted it
-		at, accepted := times[s.Record]
-		return !s.Done() && (accepted && !recent(at) || !accepted && !active)
+		at := r.sentAt(s)
+		return !s.Done() && (at > 0 && !recent(at) || at == 0 && !active)
 	}
 	if n := xslices.Count(sent, waits); n > 0 {
 		texts = append(texts, fmt.Sprintf("%s of %s still had no result when the story ended.", count(n, "record"), name))
 	}
-	if n := xslices.Count(sent, func(s *scripted.Sent) bool { return len(stored[s.Record]) > 1 }); n > 0 {
+	if n := xslices.Count(sent, func(s *scripted.Sent) bool { return len(r.final.Final(s.Record)) > 1 }); n > 0 {
 		texts = append(texts, fmt.Sprintf("The log has %s of %s more than once.", count(n, "record"), name))
 	}
 	return texts

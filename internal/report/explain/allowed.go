@@ -15,15 +15,18 @@ import (
 // allowedLoss tells the story of a record whose loss the configuration allows. Of several losses it chooses the
 // one with the strongest acks.
 func allowedLoss(r *recording.Recording) (Story, bool) {
-	losses := slices.Clone(r.Result.Losses)
-	slices.SortStableFunc(losses, func(a, b run.LossLine) int { return promised(r, a.First) - promised(r, b.First) })
+	t, losses := narrator(r, "", ""), slices.Clone(r.Result.Losses)
+	slices.SortStableFunc(losses, func(a, b run.LossLine) int {
+		return strength(t.index.Record(b.First)) - strength(t.index.Record(a.First))
+	})
 	for _, x := range losses {
-		s, err := Record(r, notDeleted(r, x.First))
+		s, err := t.record(t.notDeleted(x.First))
 		if err != nil {
 			continue
 		}
 		if s.Tone = Allowed; len(s.Steps) > 0 {
-			s.Steps = newTeller(r, checks.Violation{At: s.Steps[len(s.Steps)-1].At, Offset: -1}).withPlan(s.Steps)
+			t.move(s.Steps[len(s.Steps)-1].At)
+			s.Steps = t.withPlan(s.Steps)
 		}
 		if r.Result.Lost > 1 {
 			s.Headline += fmt.Sprintf(" It is one of %d.", r.Result.Lost)
@@ -52,49 +55,38 @@ func lostInternally(t *teller) {
 		}
 	}
 	for _, c := range slices.Backward(t.isrChanges()) {
-		if len(c.left) > 0 && len(c.isr) > 0 && !c.elected {
-			t.tell(9, c.at, c.leader, "The ISR of %s shrank to %s", name, brokers(c.isr))
+		if len(c.left) > 0 && len(c.ISR) > 0 && !c.elected {
+			t.tell(9, c.at, c.Leader, "The ISR of %s shrank to %s", name, brokers(c.ISR))
 			t.fault(8, c.left[0], 0, c.at, "")
 			break
 		}
 	}
 }
 
-// promised orders records by their acks: all, 1, 0, and unknown records last.
-func promised(r *recording.Recording, id history.RecordID) int {
-	for i := range r.History {
-		if e := &r.History[i]; e.Kind == history.SendInvoked && e.Record == id {
-			return map[int8]int{-1: 0, 1: 1, 0: 2}[e.Acks]
-		}
+// strength orders records by their acks: unknown records, 0, 1 and all.
+func strength(x *recording.Record) int {
+	if x == nil {
+		return 0
 	}
-	return 3
+	return map[int8]int{0: 1, 1: 2, -1: 3}[x.Acks]
 }
 
 // notDeleted returns a lost record with the same acks that retention and DeleteRecords did not delete before, or
 // the record itself if there is none.
-func notDeleted(r *recording.Recording, id history.RecordID) history.RecordID {
-	acks := promised(r, id)
-	l := follow(r, id)
-	if l.replicated(); !l.deleted || l.sent == nil {
+func (t *teller) notDeleted(id history.RecordID) history.RecordID {
+	first := t.follow(id)
+	if first == nil {
 		return id
 	}
-	there, acked := map[history.RecordID]bool{}, map[int64]bool{}
-	for i := range r.History {
-		switch e := &r.History[i]; {
-		case e.Kind == history.Dumped:
-			there[e.Record] = true
-		case e.Kind == history.SendDone && e.Outcome == history.OK:
-			acked[e.Op] = true
-		}
+	if first.replicated(); !first.deleted {
+		return id
 	}
-	for i := range r.History {
-		e := &r.History[i]
-		if e.Kind != history.SendInvoked || there[e.Record] || !acked[e.Op] || promised(r, e.Record) != acks {
-			continue
-		}
-		l := follow(r, e.Record)
-		if l.replicated(); l.lost() {
-			return e.Record
+	for _, x := range t.index.Records {
+		if x.Acks == first.Acks && x.IsMissing() {
+			l := t.follow(x.ID)
+			if l.replicated(); l.lost() {
+				return x.ID
+			}
 		}
 	}
 	return id

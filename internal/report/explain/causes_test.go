@@ -19,7 +19,7 @@ import (
 var t0 = view.TP{Topic: "t"}
 
 // at is a fact n milliseconds after the start of the run.
-func at(ms int, node engine.NodeID, f engine.Fact) recording.Fact {
+func at(ms int, node int32, f engine.Fact) recording.Fact {
 	return recording.Fact{At: clock.Instant(ms) * clock.Instant(clock.Millisecond), Node: node, Fact: f, New: true}
 }
 
@@ -27,7 +27,7 @@ func at(ms int, node engine.NodeID, f engine.Fact) recording.Fact {
 func explained(rule string, offset int64, r *recording.Recording) Story {
 	r.Plan = plan.Plan{Brokers: 3}
 	last := r.Facts[len(r.Facts)-1]
-	return Violation(r, checks.Violation{Rule: rule, Seq: -1, At: last.At, Partition: "t-0", Offset: offset, Node: int32(last.Node), Fact: last.Fact.FactName()})
+	return Violation(r, checks.Violation{Rule: rule, Seq: -1, At: last.At, Partition: "t-0", Offset: offset, Node: last.Node, Fact: last.Fact.FactName()})
 }
 
 func batch(base, last int64, epoch int32) view.Batch {

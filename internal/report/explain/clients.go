@@ -3,10 +3,10 @@ package explain
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/checks/history"
 	"trial/engine/kafka/view"
 	"trial/internal/report/recording"
 )
@@ -14,17 +14,13 @@ import (
 // writer returns the client that wrote the batch at the offset of the violation, or the client that saw it.
 func (t *teller) writer() int32 {
 	if t.v.Offset >= 0 {
-		a, at, _ := latest(t.upto, func(_ int32, a *view.Appended) bool {
-			return a.AsLeader && a.Base <= t.v.Offset && t.v.Offset <= a.Last && t.part.is(&a.TP)
-		})
+		a, at, _ := t.upto.Of(t.part.name).Last(func(a view.Appended) bool { return a.AsLeader && a.Base <= t.v.Offset && t.v.Offset <= a.Last })
 		if at >= 0 && a.Producer.ID >= 0 {
 			return t.r.Producer(a.Producer.ID, a.Producer.Epoch)
 		}
 	}
-	if t.v.Record != 0 {
-		if l := follow(t.r, t.v.Record); l.sent != nil {
-			return l.sent.Client
-		}
+	if x := t.index.Record(t.v.Record); x != nil {
+		return x.Client
 	}
 	return t.v.Client
 }
@@ -41,32 +37,18 @@ func skipped(t *teller) {
 
 // unanswered explains a send that never ended.
 func unanswered(t *teller) {
-	open := map[int64]*history.Event{}
-	for i := range t.r.History {
-		switch e := &t.r.History[i]; {
-		case e.Client != t.v.Client:
-		case e.Kind == history.SendInvoked:
-			open[e.Op] = e
-		case e.Kind == history.SendDone:
-			delete(open, e.Op)
-		}
-	}
-	var first *history.Event
-	for _, e := range open { // unordered: the first one counts
-		if first == nil || e.Seq < first.Seq {
-			first = e
-		}
-	}
-	if first == nil {
+	i := slices.IndexFunc(t.index.Records, func(x *recording.Record) bool { return x.Client == t.v.Client && x.Outcome == 0 })
+	if i < 0 {
 		return
 	}
-	t.part = partOf(fmt.Sprintf("%s-%d", t.r.Topic(first.Topic), first.Partition))
-	t.v.Partition, t.v.Record = t.part.name, first.Record
-	t.did = fmt.Sprintf("%s sent %s to %s at %s, and still had neither success nor an error.", t.client(t.v.Client), first.Record.Name(), t.part.name, instant(first.At))
+	first := t.index.Records[i]
+	t.part = partOf(first.Partition.Name)
+	t.v.Partition, t.v.Record = t.part.name, first.ID
+	t.did = fmt.Sprintf("%s sent %s to %s at %s, and still had neither success nor an error.", t.client(t.v.Client), first.ID.Name(), t.part.name, instant(first.Sent))
 	failed := func(q recording.Request) bool {
 		return q.From == t.v.Client && q.Partition == t.part.name && q.Code != 0
 	}
-	for _, q := range t.lastRequests(2, first.At, failed, kmsg.Produce) {
+	for _, q := range t.lastRequests(2, first.Sent, failed, kmsg.Produce) {
 		t.tell(9, q.At, q.From, "%s's request to n%d got the error %s", t.client(q.From), q.To, q.Result)
 	}
 }
@@ -87,7 +69,7 @@ func acknowledged(t *teller) {
 	if len(list) == 0 {
 		return
 	}
-	if now := list[len(list)-1]; now.leader != t.v.Node {
+	if now := list[len(list)-1]; now.Leader != t.v.Node {
 		t.did = fmt.Sprintf("n%d acknowledged %s's batch in %s at offset %d with acks=all, although it was no longer the leader.", t.v.Node, who, t.part.name, f.Batch.Base)
 		t.should = "It should have answered with NOT_LEADER_OR_FOLLOWER."
 		t.promise = "Only the leader of a partition acknowledges its records."
@@ -96,14 +78,8 @@ func acknowledged(t *teller) {
 
 // neverJoined explains a member that got its member id and did not join with it.
 func neverJoined(t *teller) {
-	joined := map[string]bool{}
-	for _, x := range t.past {
-		if f, ok := x.Fact.(view.GroupJoinReceived); ok {
-			joined[f.ID] = true
-		}
-	}
 	for _, m := range t.trigger.Fact.(view.GroupFormed).Members {
-		if !joined[m.ID] {
+		if _, at, _ := t.past.Last(func(f view.GroupJoinReceived) bool { return f.ID == m.ID }); at < 0 {
 			t.joins(9, t.r.Member(m.ID))
 		}
 	}

@@ -13,9 +13,9 @@ import (
 // expiredOffset explains a committed offset that expired although a member read its partition.
 func expiredOffset(t *teller) {
 	f := t.trigger.Fact.(view.GroupOffsetsRemoved)
-	assigned, since, _ := latest(t.past, func(node int32, x *view.GroupAssigned) bool { return node == t.v.Node && x.Group == f.Group })
+	assigned, since, _ := t.past.On(t.v.Node).Last(func(x view.GroupAssigned) bool { return x.Group == f.Group })
 	members := assigned.Members
-	if loaded, at, _ := latest(t.past, func(node int32, x *view.GroupFormed) bool { return node == t.v.Node && x.Group == f.Group }); at > since {
+	if loaded, at, _ := t.past.On(t.v.Node).Last(func(x view.GroupFormed) bool { return x.Group == f.Group }); at > since {
 		members = loaded.Members // a new coordinator has the assignment from its log
 	}
 	for _, tp := range f.Partitions {
@@ -25,7 +25,7 @@ func expiredOffset(t *teller) {
 		}
 		part, reader := nameOf(&tp), t.member(members[i].ID)
 		offset, age := "committed offset", ""
-		commit, at, node := latest(t.past, func(_ int32, x *view.GroupOffsetsCommitted) bool {
+		commit, at, node := t.past.Last(func(x view.GroupOffsetsCommitted) bool {
 			return x.Group == f.Group && slices.ContainsFunc(x.Offsets, func(o view.GroupOffset) bool { return o.TP == tp })
 		})
 		if at >= 0 {
@@ -48,12 +48,12 @@ func coordinatorState(t *teller) {
 	named := func(list []view.TP) bool {
 		return slices.ContainsFunc(list, func(tp view.TP) bool { return of.is(&tp) })
 	}
-	commit, committed, _ := latest(t.past, func(_ int32, x *view.GroupOffsetsCommitted) bool {
+	commit, committed, _ := t.past.Last(func(x view.GroupOffsetsCommitted) bool {
 		return x.Group == group && slices.ContainsFunc(x.Offsets, func(o view.GroupOffset) bool {
 			return of.is(&o.TP) && (v.Name != "committed offset" || o.Offset == v.Want)
 		})
 	})
-	_, removed, by := latest(t.past, func(_ int32, x *view.GroupOffsetsRemoved) bool { return x.Group == group && named(x.Partitions) })
+	_, removed, by := t.past.Last(func(x view.GroupOffsetsRemoved) bool { return x.Group == group && named(x.Partitions) })
 	switch {
 	case committed < 0:
 		return
@@ -101,10 +101,7 @@ func (t *teller) deletedGroup(after clock.Instant) bool {
 func expiredEarly(t *teller) {
 	f := t.trigger.Fact.(view.ProducersExpired)
 	for _, id := range f.IDs {
-		ofProducer := func(node int32, a *view.Appended) bool {
-			return node == t.v.Node && a.Producer.ID == id && t.part.is(&a.TP)
-		}
-		last, at, _ := latest(t.past, ofProducer)
+		last, at, _ := t.replica().Last(func(a view.Appended) bool { return a.Producer.ID == id })
 		if at < 0 || t.at.Sub(at) >= clock.Ms(f.AfterMs) {
 			continue
 		}
@@ -112,7 +109,7 @@ func expiredEarly(t *teller) {
 		who, what := t.producer(id, last.Producer.Epoch), "last batch"
 		if last.Control {
 			what = "last transaction marker"
-			batch, written, _ := latest(t.past, func(node int32, a *view.Appended) bool { return ofProducer(node, a) && !a.Control })
+			batch, written, _ := t.replica().Last(func(a view.Appended) bool { return a.Producer.ID == id && !a.Control })
 			if written >= 0 {
 				t.tell(8, written, t.v.Node, "n%d appended %s's last batch in %s, with producer epoch %d", t.v.Node, who, t.part.name, batch.Producer.Epoch)
 			}

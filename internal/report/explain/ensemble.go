@@ -21,11 +21,9 @@ func ensembleStory(r *recording.Recording) Story {
 			s.Steps = append(s.Steps, Step{At: f.At, Text: fmt.Sprintf("A fault began: %v.", f.Fault)})
 		}
 	}
-	for _, f := range r.Facts {
-		if role, elected := f.Fact.(view.QuorumRole); elected {
-			node := r.Name(role.Leader)
-			s.Steps = append(s.Steps, Step{At: f.At, Node: node, Text: fmt.Sprintf("%s was elected, and proposed epoch %d.", node, role.Epoch)})
-		}
+	for f, role := range r.Facts.All[view.QuorumRole]() {
+		node := r.Name(role.Leader)
+		s.Steps = append(s.Steps, Step{At: f.At, Node: node, Text: fmt.Sprintf("%s was elected, and proposed epoch %d.", node, role.Epoch)})
 	}
 	slices.SortStableFunc(s.Steps, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
 	if len(r.Result.Violations) > 0 {

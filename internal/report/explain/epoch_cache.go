@@ -26,19 +26,17 @@ func epochCache(t *teller) {
 	default:
 		return
 	}
-	want := epochsOf(t.upto, t.v.Node, t.part)
+	want := epochsOf(t.upto.Of(t.part.name).On(t.v.Node))
 	if showEpochs(want) == showEpochs(has) {
 		return
 	}
 	t.only = true
-	if a, at, _ := latest(t.past, func(node int32, a *view.Appended) bool {
-		return node == t.v.Node && a.Base <= t.v.Offset && t.v.Offset <= a.Last && t.part.is(&a.TP)
-	}); at >= 0 {
+	if a, at, _ := t.replica().Last(func(a view.Appended) bool { return a.Base <= t.v.Offset && t.v.Offset <= a.Last }); at >= 0 {
 		t.tell(8, at, t.v.Node, "n%d appended the batch at offset %d of %s, in leader epoch %d", t.v.Node, a.Base, t.part.name, a.LeaderEpoch)
 	}
 	t.fault(9, t.v.Node, 0, t.at, "")
 	if opened, ok := t.trigger.Fact.(view.LogOpened); ok && !opened.Clean {
-		if _, at, _ := latest(t.past, func(node int32, x *view.LogOpening) bool { return node == t.v.Node && t.part.is(&x.TP) }); at >= 0 {
+		if _, at, _ := t.replica().Last[view.LogOpening](); at >= 0 {
 			t.tell(10, at, t.v.Node, "n%d began to recover its log of %s. After an unclean shutdown it reads all batches and builds the leader epoch cache from them", t.v.Node, t.part.name)
 		}
 	} else if !ok {
@@ -49,7 +47,7 @@ func epochCache(t *teller) {
 }
 
 // epochsOf returns where the leader epochs in the log of a replica begin, according to its batches.
-func epochsOf(facts []recording.Fact, node int32, p part) (list []view.EpochStart) {
+func epochsOf(replica recording.Facts) (list []view.EpochStart) {
 	cut := func(to int64) {
 		for len(list) > 0 && list[len(list)-1].Start >= to {
 			list = list[:len(list)-1]
@@ -60,11 +58,8 @@ func epochsOf(facts []recording.Fact, node int32, p part) (list []view.EpochStar
 			list = append(list, view.EpochStart{Epoch: b.LeaderEpoch, Start: b.Base})
 		}
 	}
-	for i := range facts {
-		if f, ok := facts[i].Fact.(view.PartitionFact); !ok || int32(facts[i].Node) != node || !p.is(new(f.About())) {
-			continue
-		}
-		switch f := facts[i].Fact.(type) {
+	for _, x := range replica {
+		switch f := x.Fact.(type) {
 		case view.Appended:
 			add(&f.Batch)
 		case view.Truncated:

@@ -73,8 +73,7 @@ func (t *teller) lastFault(node int32, since, until clock.Instant) (int, string)
 // while the controller does not know that yet.
 func (t *teller) leaderFault(weight int, node int32, since, until clock.Instant) {
 	if i, _ := t.lastFault(node, since, until); i >= 0 {
-		before := factsUntil(t.r.Facts, t.r.Changes[i].At)
-		if _, _, leader := latest(before, func(_ int32, f *view.BecameLeader) bool { return t.part.is(&f.TP) }); leader != node {
+		if _, _, leader := t.r.Facts.Until(t.r.Changes[i].At).Of(t.part.name).Last[view.BecameLeader](); leader != node {
 			t.fault(weight, node, since, until, "")
 			return
 		}

@@ -1,10 +1,13 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
 	"trial/checks/history"
 	"trial/internal/report/recording"
+	"trial/internal/xslices"
 )
 
 // Loss is the story of an acknowledged record that the brokers lost. Its Why has the cause.
@@ -20,27 +23,17 @@ const mostCandidates = 100
 
 // FirstLoss returns the loss of the record that was acknowledged first. It returns false if it finds no lost record.
 func FirstLoss(r *recording.Recording) (Loss, bool) {
-	there, sent := map[history.RecordID]bool{}, map[int64]history.RecordID{}
-	for i := range r.History {
-		switch e := &r.History[i]; e.Kind {
-		case history.Dumped:
-			there[e.Record] = true
-		case history.SendInvoked:
-			sent[e.Op] = e.Record
-		}
-	}
-	tried := 0
-	for i := 0; i < len(r.History) && tried < mostCandidates; i++ {
-		if e := &r.History[i]; e.Kind == history.SendDone && e.Outcome == history.OK && !there[sent[e.Op]] {
-			tried++
-			if x, ok := LossOf(r, sent[e.Op]); ok {
-				x.IsFirst = true
-				return x, true
-			}
+	t := narrator(r, "", "")
+	missing := xslices.Filter(t.index.Records, (*recording.Record).IsMissing)
+	slices.SortStableFunc(missing, func(a, b *recording.Record) int { return cmp.Compare(a.Done, b.Done) })
+	for _, m := range missing[:min(len(missing), mostCandidates)] {
+		if x, ok := t.lossOf(m.ID); ok {
+			x.IsFirst = true
+			return x, true
 		}
 	}
 	for _, line := range r.Result.Losses {
-		if x, ok := LossOf(r, line.First); ok {
+		if x, ok := t.lossOf(line.First); ok {
 			return x, true
 		}
 	}
@@ -49,17 +42,21 @@ func FirstLoss(r *recording.Recording) (Loss, bool) {
 
 // LossOf returns the loss of a record. It returns false unless the run shows that the brokers lost it.
 func LossOf(r *recording.Recording, id history.RecordID) (Loss, bool) {
-	l := follow(r, id)
-	if l.sent == nil {
+	return narrator(r, "", "").lossOf(id)
+}
+
+func (t *teller) lossOf(id history.RecordID) (Loss, bool) {
+	l := t.follow(id)
+	if l == nil {
 		return Loss{}, false
 	}
 	if l.steps(); !l.lost() || l.gone == 0 && !l.isCounted() {
 		return Loss{}, false
 	}
-	why := fmt.Sprintf("the brokers acknowledged it with %s and then lost it%s", acksName(l.sent.Acks), l.why())
-	if l.sent.Acks == 0 {
+	why := fmt.Sprintf("the brokers acknowledged it with %s and then lost it%s", acksName(l.Acks), l.why())
+	if l.Acks == 0 {
 		why = "the brokers lost it. acks=0 allows that: the producer does not wait for a response"
 	}
-	s := Story{Tone: Allowed, Headline: l.fate(), Why: why, Steps: l.chosen(mostLines - 2), Partition: l.part.name, Offset: l.offset, Record: id, Gone: l.gone}
-	return Loss{Story: s, Name: l.name(), Producer: l.client(l.sent.Client)}, true
+	s := Story{Tone: Allowed, Headline: l.fate(), Why: why, Steps: l.chosen(mostLines - 2), Partition: l.part.name, Offset: l.Offset, Record: id, Gone: l.gone}
+	return Loss{Story: s, Name: l.name(), Producer: l.client(l.Client)}, true
 }

@@ -2,14 +2,12 @@ package explain
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
-	"trial/checks"
-	"trial/checks/history"
 	"trial/engine/kafka/view"
 	"trial/internal/phrase"
 	"trial/internal/report/recording"
+	"trial/internal/xslices"
 )
 
 // Group tells the generations of a consumer group, and why members left. Of a share group it tells members and deliveries.
@@ -29,7 +27,7 @@ func Group(r *recording.Recording, name string) (Story, error) {
 }
 
 func groupStory(r *recording.Recording, name string, steps int) Story {
-	t := newTeller(r, checks.Violation{At: math.MaxInt64 - 1, Offset: -1, Group: name})
+	t := narrator(r, "", name)
 	reached, coordinator, last := int32(0), int32(0), ""
 	owned := map[string]string{} // of each member of a consumer group (KIP-848)
 	for i := range t.past {
@@ -41,11 +39,11 @@ func groupStory(r *recording.Recording, name string, steps int) Story {
 			}
 			who := t.members(f.Members)
 			reached = max(reached, f.Generation)
-			if coordinator != 0 && coordinator != int32(x.Node) {
+			if coordinator != 0 && coordinator != x.Node {
 				t.fault(8, coordinator, 0, x.At, ". It was the coordinator of %s", name)
-				t.tell(9, x.At, int32(x.Node), "n%d became the coordinator of %s", x.Node, name)
+				t.tell(9, x.At, x.Node, "n%d became the coordinator of %s", x.Node, name)
 			}
-			coordinator = int32(x.Node)
+			coordinator = x.Node
 			if f.Loaded || who == last {
 				continue
 			}
@@ -69,7 +67,7 @@ func groupStory(r *recording.Recording, name string, steps int) Story {
 				weight = 11
 				t.fault(11, r.Member(f.ID), 0, x.At, "")
 			}
-			t.tell(weight, x.At, int32(x.Node), "n%d removed %s: %s", x.Node, t.member(f.ID), removal(&f))
+			t.tell(weight, x.At, x.Node, "n%d removed %s: %s", x.Node, t.member(f.ID), removal(&f))
 		}
 	}
 	return Story{Tone: Kept, Headline: t.processed(reached), Offset: -1, Group: name, Steps: t.chosen(steps)}
@@ -77,18 +75,11 @@ func groupStory(r *recording.Recording, name string, steps int) Story {
 
 // processed counts what the group did.
 func (t *teller) processed(reached int32) string {
-	records, again := map[history.RecordID]bool{}, 0
-	for i := range t.r.History {
-		if e := &t.r.History[i]; e.Kind == history.Processed && t.r.GroupName(e.Group) == t.v.Group {
-			if records[e.Record] {
-				again++
-			}
-			records[e.Record] = true
-		}
-	}
+	done := xslices.Filter(t.index.Reads, func(x recording.Read) bool { return x.Group != 0 && t.r.GroupName(x.Group) == t.v.Group })
+	again := xslices.Count(done, func(x recording.Read) bool { return x.Again })
 	s := fmt.Sprintf("%s reached generation %d", t.v.Group, reached)
-	if len(records) > 0 {
-		s += fmt.Sprintf(" and processed %s", phrase.Count(len(records), "record"))
+	if len(done) > 0 {
+		s += fmt.Sprintf(" and processed %s", phrase.Count(len(done)-again, "record"))
 		if again > 0 {
 			s += fmt.Sprintf(", %d of them again", again)
 		}
@@ -98,11 +89,8 @@ func (t *teller) processed(reached int32) string {
 
 // groups lists the consumer groups of a run.
 func groups(r *recording.Recording) (list []string) {
-	for i := range r.Facts {
-		if f, ok := r.Facts[i].Fact.(view.GroupFormed); ok && !slices.Contains(list, f.Group) {
-			list = append(list, f.Group)
-		}
+	for _, f := range r.Facts.All[view.GroupFormed]() {
+		list = append(list, f.Group)
 	}
-	slices.Sort(list)
-	return list
+	return xslices.Union(list)
 }

@@ -12,6 +12,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/report/recording"
 	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
 )
 
 // offsetsAccepted explains an offset commit that the coordinator should have refused.
@@ -24,8 +25,8 @@ func offsetsAccepted(t *teller) {
 	o, who := &f.Offsets[0], t.member(f.Member)
 	kind := chosen(f.Transactional, "offset commit in a transaction (TxnOffsetCommit)", "offset commit")
 	what := fmt.Sprintf("n%d accepted %s's %s, offset %d of %s", t.v.Node, who, kind, o.Offset, nameOf(&o.TP))
-	removed, at, _ := latest(t.past, func(_ int32, x *view.GroupMemberRemoved) bool { return x.Group == f.Group && x.ID == f.Member })
-	formed, _, _ := latest(t.past, func(_ int32, x *view.GroupFormed) bool { return x.Group == f.Group })
+	removed, at, _ := t.past.Last(func(x view.GroupMemberRemoved) bool { return x.Group == f.Group && x.ID == f.Member })
+	formed, _, _ := t.past.Last(func(x view.GroupFormed) bool { return x.Group == f.Group })
 	code := "ILLEGAL_GENERATION"
 	switch {
 	case at >= 0 && removed.Why == "replaced":
@@ -49,13 +50,13 @@ func offsetsAccepted(t *teller) {
 
 // nextGenerations adds the generation of an outdated request, and why the group has a newer one.
 func (t *teller) nextGenerations(asked int32) {
-	old, at, node := latest(t.past, func(_ int32, x *view.GroupFormed) bool { return x.Group == t.v.Group && x.Generation == asked })
+	old, at, node := t.past.Last(func(x view.GroupFormed) bool { return x.Group == t.v.Group && x.Generation == asked })
 	if at < 0 {
 		return
 	}
 	t.only = true
 	t.tell(8, at, node, "Generation %d of %s began with %s", asked, t.v.Group, t.members(old.Members))
-	now, formed, node := latest(t.past, func(_ int32, x *view.GroupFormed) bool { return x.Group == t.v.Group })
+	now, formed, node := t.past.Last(func(x view.GroupFormed) bool { return x.Group == t.v.Group })
 	for _, m := range now.Members {
 		if slices.ContainsFunc(old.Members, func(o view.GroupMember) bool { return o.ID == m.ID }) {
 			continue
@@ -65,13 +66,13 @@ func (t *teller) nextGenerations(asked int32) {
 			again = " again, with a new member id"
 			t.fault(7, who, at, formed, "")
 		}
-		if _, joined, _ := latest(t.past, func(_ int32, x *view.GroupRebalanceStarted) bool { return x.Group == t.v.Group }); joined > at {
+		if _, joined, _ := t.past.Last(func(x view.GroupRebalanceStarted) bool { return x.Group == t.v.Group }); joined > at {
 			t.tell(7, joined, who, "%s joined %s%s. That began a rebalance", t.member(m.ID), t.v.Group, again)
 		}
 		break
 	}
 	for _, m := range old.Members {
-		if removed, since, by := latest(t.past, func(_ int32, x *view.GroupMemberRemoved) bool { return x.Group == t.v.Group && x.ID == m.ID }); since > at && !t.rejoined(m.ID, since) {
+		if removed, since, by := t.past.Last(func(x view.GroupMemberRemoved) bool { return x.Group == t.v.Group && x.ID == m.ID }); since > at && !t.rejoined(m.ID, since) {
 			t.fault(6, t.r.Member(m.ID), at, since, "")
 			t.tell(7, since, by, "n%d removed %s from %s: %s", by, t.member(m.ID), t.v.Group, removal(&removed))
 		}
@@ -82,7 +83,7 @@ func (t *teller) nextGenerations(asked int32) {
 // rejoined reports whether the client of a member id is in the latest generation with another member id. A generation from before
 // the removal of that id has its predecessor.
 func (t *teller) rejoined(id string, removed clock.Instant) bool {
-	now, at, _ := latest(t.upto, func(_ int32, x *view.GroupFormed) bool { return x.Group == t.v.Group })
+	now, at, _ := t.upto.Last(func(x view.GroupFormed) bool { return x.Group == t.v.Group })
 	who := t.r.Member(id)
 	return at >= removed && who != 0 && slices.ContainsFunc(now.Members, func(m view.GroupMember) bool { return m.ID != id && t.r.Member(m.ID) == who })
 }
@@ -90,17 +91,14 @@ func (t *teller) rejoined(id string, removed clock.Instant) bool {
 // confirmed explains a response that was sent before its records were committed.
 func confirmed(t *teller) {
 	f := t.trigger.Fact.(view.GroupWriteConfirmed)
-	topic := part{fmt.Sprintf("%s-%d", checks.GroupTopic, f.Partition), checks.GroupTopic, f.Partition}
-	hw, _, _ := latest(t.past, func(node int32, x *view.HWMoved) bool { return node == t.v.Node && topic.is(&x.TP) })
-	t.did = fmt.Sprintf("n%d, coordinator of %s, confirmed %s that only it had: their records end at offset %d of %s, and the high watermark was %d.", t.v.Node, f.Group, f.What, f.End, topic.name, hw.To)
+	log := plan.PartitionName(checks.GroupTopic, f.Partition)
+	hw, _, _ := t.past.Of(log).On(t.v.Node).Last[view.HWMoved]()
+	t.did = fmt.Sprintf("n%d, coordinator of %s, confirmed %s that only it had: their records end at offset %d of %s, and the high watermark was %d.", t.v.Node, f.Group, f.What, f.End, log, hw.To)
 	t.should = fmt.Sprintf("It should have answered only when the high watermark had reached %d.", f.End)
 	t.promise = "A coordinator confirms only what is committed to its log."
-	for _, x := range slices.Backward(t.past) {
-		if o, ok := x.Fact.(view.GroupOffsetsCommitted); ok && o.Group == f.Group && len(o.Offsets) > 0 && f.What == "offsets" {
-			kind := chosen(o.Transactional, "committed, in a transaction,", "committed")
-			t.tell(9, x.At, t.r.Member(o.Member), "%s %s offset %d of %s; n%d appended it to its log", t.member(o.Member), kind, o.Offsets[0].Offset, nameOf(&o.Offsets[0].TP), x.Node)
-			return
-		}
+	if o, at, node := t.past.Last(func(o view.GroupOffsetsCommitted) bool { return o.Group == f.Group && len(o.Offsets) > 0 }); at >= 0 && f.What == "offsets" {
+		kind := chosen(o.Transactional, "committed, in a transaction,", "committed")
+		t.tell(9, at, t.r.Member(o.Member), "%s %s offset %d of %s; n%d appended it to its log", t.member(o.Member), kind, o.Offsets[0].Offset, nameOf(&o.Offsets[0].TP), node)
 	}
 }
 
@@ -118,7 +116,7 @@ func outdatedOffset(t *teller) {
 // commit adds the last commit of an offset that ok selects.
 func (t *teller) commit(o *view.FetchedOffset, ok func(int64) bool) {
 	var offset int64
-	f, at, _ := latest(t.past, func(_ int32, f *view.GroupOffsetsCommitted) bool {
+	f, at, _ := t.past.Last(func(f view.GroupOffsetsCommitted) bool {
 		return f.Group == t.v.Group && slices.ContainsFunc(f.Offsets, func(x view.GroupOffset) bool {
 			offset = x.Offset
 			return x.Topic == o.Topic && x.Partition == o.Partition && ok(offset)
@@ -131,7 +129,7 @@ func (t *teller) commit(o *view.FetchedOffset, ok func(int64) bool) {
 
 // twoMembers explains a generation that has a static member twice.
 func twoMembers(t *teller) {
-	formed, at, node := latest(t.past, func(_ int32, x *view.GroupFormed) bool { return x.Group == t.v.Group })
+	formed, at, node := t.past.Last(func(x view.GroupFormed) bool { return x.Group == t.v.Group })
 	if at < 0 {
 		return
 	}
@@ -164,7 +162,7 @@ func (t *teller) groupSteps() {
 		switch f := x.Fact.(type) {
 		case view.GroupOffsetsRemoved:
 			if f.Group == t.v.Group {
-				t.tell(8, x.At, int32(x.Node), "n%d deleted %s of %s (%s)", x.Node, phrase.Count(len(f.Partitions), "committed offset"), f.Group, f.Why)
+				t.tell(8, x.At, x.Node, "n%d deleted %s of %s (%s)", x.Node, phrase.Count(len(f.Partitions), "committed offset"), f.Group, f.Why)
 			}
 		case view.GroupMemberChanged:
 			if f.Group != t.v.Group || epochs == 3 || t.v.Rule != "G2" || len(f.Assigned)+len(f.Revoking) == 0 {
@@ -192,22 +190,22 @@ func (t *teller) groupSteps() {
 			if t.rejoined(f.ID, x.At) {
 				who = "the old member id of " + who
 			}
-			t.tell(weight, x.At, int32(x.Node), "n%d removed %s from group %s: %s", x.Node, who, f.Group, removal(&f))
+			t.tell(weight, x.At, x.Node, "n%d removed %s from group %s: %s", x.Node, who, f.Group, removal(&f))
 		case view.GroupFormed:
 			if f.Group != t.v.Group || generations == 2 {
 				continue
 			}
 			if generations++; f.Loaded && t.ledBefore(&x, &f) {
-				t.tell(7, x.At, int32(x.Node), "n%d converted %s to the %s protocol, with %s", x.Node, f.Group, chosen(f.Assigns, "consumer", "classic"), t.members(f.Members))
+				t.tell(7, x.At, x.Node, "n%d converted %s to the %s protocol, with %s", x.Node, f.Group, chosen(f.Assigns, "consumer", "classic"), t.members(f.Members))
 				continue
 			} else if f.Loaded {
-				t.tell(7, x.At, int32(x.Node), "n%d became the coordinator of %s, in generation %d with %s", x.Node, f.Group, f.Generation, t.members(f.Members))
-				if old, at, before := latest(t.past, func(node int32, g *view.GroupFormed) bool { return g.Group == f.Group && node != int32(x.Node) }); at >= 0 && old.Group != "" {
-					t.fault(6, before, 0, x.At, ". It was the coordinator of %s", f.Group)
-				}
+				t.tell(7, x.At, x.Node, "n%d became the coordinator of %s, in generation %d with %s", x.Node, f.Group, f.Generation, t.members(f.Members))
+				others := recording.Facts(xslices.Filter(t.past, func(o recording.Fact) bool { return o.Node != x.Node }))
+				_, _, before := others.Last(func(g view.GroupFormed) bool { return g.Group == f.Group })
+				t.fault(6, before, 0, x.At, ". It was the coordinator of %s", f.Group)
 				continue
 			}
-			t.tell(7-generations, x.At, int32(x.Node), "Generation %d of %s began with %s", f.Generation, f.Group, t.members(f.Members))
+			t.tell(7-generations, x.At, x.Node, "Generation %d of %s began with %s", f.Generation, f.Group, t.members(f.Members))
 		}
 	}
 }
@@ -215,10 +213,8 @@ func (t *teller) groupSteps() {
 // ledBefore reports whether a coordinator has had a group earlier in the same leader epoch. Then it has converted the group,
 // and not loaded it.
 func (t *teller) ledBefore(x *recording.Fact, f *view.GroupFormed) bool {
-	return slices.ContainsFunc(t.past, func(o recording.Fact) bool {
-		assigned, ok := o.Fact.(view.GroupAssigned)
-		return ok && o.Node == x.Node && o.At < x.At && assigned.Group == f.Group && assigned.LeaderEpoch == f.LeaderEpoch
-	})
+	_, at, _ := t.past.Until(x.At - 1).On(x.Node).Last(func(a view.GroupAssigned) bool { return a.Group == f.Group && a.LeaderEpoch == f.LeaderEpoch })
+	return at >= 0
 }
 
 func partitionNames(list []view.TP) string {

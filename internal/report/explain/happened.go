@@ -25,17 +25,13 @@ func Happened(r *recording.Recording, v checks.Violation, at clock.Instant) []St
 			}
 		}
 	}
-	for i := range r.Facts {
-		f := &r.Facts[i]
-		if f.At != at {
-			continue
-		}
+	for _, f := range r.Facts.Since(at).Until(at) {
 		weight := 1
-		if _, names := f.Fact.(view.PartitionFact); names && t.part.name != "" && t.about(f) {
+		if _, names := f.Fact.(view.PartitionFact); names && t.part.name != "" && t.about(&f) {
 			weight = 3
 		}
 		if text := t.fact(f.Fact); text != "" {
-			t.tell(weight, at, int32(f.Node), "%s %s", t.client(int32(f.Node)), text)
+			t.tell(weight, at, f.Node, "%s %s", t.client(f.Node), text)
 		}
 	}
 	for _, q := range r.Requests(at, at) {

@@ -32,8 +32,8 @@ func unsynced(t *teller) {
 	if t.v.Fact != "" && t.v.Fact != "opened" {
 		return
 	}
-	synced, at, _ := latest(t.past, func(node int32, x *view.LogSynced) bool { return node == t.v.Node && t.part.is(&x.TP) })
-	opened, since, _ := latest(t.past, func(node int32, x *view.LogOpened) bool { return node == t.v.Node && t.part.is(&x.TP) })
+	synced, at, _ := t.replica().Last[view.LogSynced]()
+	opened, since, _ := t.replica().Last[view.LogOpened]()
 	switch {
 	case at >= 0 && at >= since:
 		t.tell(9, at, t.v.Node, "n%d had synced its log of %s up to offset %d", t.v.Node, t.part.name, synced.End)

@@ -3,18 +3,15 @@ package explain
 import (
 	"fmt"
 
-	"trial/clock"
+	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/report/recording"
 )
 
 // skippedRecord explains different metadata of two nodes by a record that only one of them has applied.
 func skippedRecord(t *teller) {
 	f := t.trigger.Fact.(view.MetadataApplied)
 	one := t.v.Node
-	_, _, other := latest(t.past, func(node int32, x *view.MetadataApplied) bool {
-		return node != one && x.Offset == f.Offset && x.Hash != f.Hash
-	})
+	_, _, other := t.past.Last(func(x view.MetadataApplied) bool { return x.Offset == f.Offset && x.Hash != f.Hash })
 	if other == 0 {
 		return
 	}
@@ -22,21 +19,20 @@ func skippedRecord(t *teller) {
 	for _, pair := range [][2]int32{{one, other}, {other, one}} {
 		skipped, applied := pair[0], pair[1]
 		has := map[int64]bool{}
-		for i := range t.upto {
-			if offset, _ := metadataRecord(&t.upto[i]); offset >= same && int32(t.upto[i].Node) == skipped {
-				has[offset] = true
-			}
+		for _, x := range t.upto.On(skipped) {
+			offset, _ := metadataRecord(x.Fact)
+			has[offset] = true
 		}
-		for i := range t.upto {
-			offset, what := metadataRecord(&t.upto[i])
-			if offset < same || offset >= f.Offset || has[offset] || int32(t.upto[i].Node) != applied {
+		for _, x := range t.upto.On(applied) {
+			offset, what := metadataRecord(x.Fact)
+			if offset < same || offset >= f.Offset || has[offset] {
 				continue
 			}
 			t.only, t.v.Node = true, skipped
-			if role, _, _ := latest(t.past, func(node int32, _ *view.QuorumRole) bool { return node == skipped }); role.Leader > 0 && role.Leader != skipped {
-				t.tell(7, t.since(skipped), skipped, "n%d followed n%d, the active controller, in quorum epoch %d", skipped, role.Leader, role.Epoch)
+			if role, since, _ := t.past.On(skipped).Last[view.QuorumRole](); role.Leader > 0 && role.Leader != skipped {
+				t.tell(7, since, skipped, "n%d followed n%d, the active controller, in quorum epoch %d", skipped, role.Leader, role.Epoch)
 			}
-			t.tell(10, t.upto[i].At, applied, "n%d applied the metadata record at offset %d: %s", applied, offset, what)
+			t.tell(10, x.At, applied, "n%d applied the metadata record at offset %d: %s", applied, offset, what)
 			t.did = fmt.Sprintf("n%d did not apply the metadata record at offset %d (%s) but continued with the next one, so its metadata differ from those of n%d.", skipped, offset, what, applied)
 			t.should = fmt.Sprintf("n%d should have applied the record. A controller that cannot apply a committed record must stop.", skipped)
 			return
@@ -44,18 +40,11 @@ func skippedRecord(t *teller) {
 	}
 }
 
-// since returns when a node got its last role in the metadata quorum.
-func (t *teller) since(id int32) clock.Instant {
-	_, at, _ := latest(t.past, func(node int32, _ *view.QuorumRole) bool { return node == id })
-	return at
-}
-
 // lastEqual returns the last offset at which two nodes had the same metadata.
 func (t *teller) lastEqual(a, b int32) (offset int64) {
 	hashes := map[int64]uint64{}
-	for i := range t.past {
-		f, ok := t.past[i].Fact.(view.MetadataApplied)
-		if node := int32(t.past[i].Node); !ok || node != a && node != b {
+	for x, f := range t.past.All[view.MetadataApplied]() {
+		if x.Node != a && x.Node != b {
 			continue
 		}
 		if hash, known := hashes[f.Offset]; known && hash == f.Hash {
@@ -67,8 +56,8 @@ func (t *teller) lastEqual(a, b int32) (offset int64) {
 }
 
 // metadataRecord returns the offset of the metadata record that a fact is about, or -1, and what it changed.
-func metadataRecord(x *recording.Fact) (int64, string) {
-	switch f := x.Fact.(type) {
+func metadataRecord(fact engine.Fact) (int64, string) {
+	switch f := fact.(type) {
 	case view.PartitionRegistered:
 		leader := chosen(f.Leader > 0, fmt.Sprintf("leader n%d", f.Leader), "no leader")
 		return f.Offset, fmt.Sprintf("%s, %s, ISR %s", nameOf(&f.TP), leader, orEmpty(f.ISR))
@@ -81,12 +70,12 @@ func metadataRecord(x *recording.Fact) (int64, string) {
 // oldImage explains a node whose broker uses older metadata than the node has applied.
 func oldImage(t *teller) {
 	v := t.v.Value
-	f, at, _ := latest(t.past, func(node int32, _ *view.MetadataApplied) bool { return node == t.v.Node })
+	f, at, _ := t.past.On(t.v.Node).Last[view.MetadataApplied]()
 	if v.Name == "" || at < 0 || f.Offset <= v.Had {
 		return
 	}
 	t.only = true
-	old, since, _ := latest(t.past, func(node int32, x *view.MetadataApplied) bool { return node == t.v.Node && x.Offset == v.Had })
+	old, since, _ := t.past.On(t.v.Node).Last(func(x view.MetadataApplied) bool { return x.Offset == v.Had })
 	what := ""
 	if since >= 0 {
 		t.tell(9, since, t.v.Node, "n%d applied the metadata records below offset %d", t.v.Node, v.Had)

@@ -15,14 +15,14 @@ func (t *teller) txnSteps() {
 	told := 0
 	for _, x := range slices.Backward(t.past) {
 		if f, ok := x.Fact.(view.TxnTimedOut); ok && f.ID == t.v.Txn {
-			t.tell(9, x.At, int32(x.Node), "n%d began to abort the transaction of %s: it had been open for %s, and its timeout is %s", x.Node, f.ID, seconds(clock.Duration(f.NowMs-f.StartMs)*clock.Millisecond), seconds(clock.Duration(f.TimeoutMs)*clock.Millisecond))
+			t.tell(9, x.At, x.Node, "n%d began to abort the transaction of %s: it had been open for %s, and its timeout is %s", x.Node, f.ID, seconds(clock.Duration(f.NowMs-f.StartMs)*clock.Millisecond), seconds(clock.Duration(f.TimeoutMs)*clock.Millisecond))
 		}
 		f, ok := x.Fact.(view.TxnChanged)
 		if !ok || f.Txn.ID != t.v.Txn || told == 4 {
 			continue
 		}
 		told++
-		t.tell(8-told, x.At, int32(x.Node), "%s was in state %s, with producer id %d and producer epoch %d", f.Txn.ID, f.Txn.State, f.Txn.ProducerID, f.Txn.ProducerEpoch)
+		t.tell(8-told, x.At, x.Node, "%s was in state %s, with producer id %d and producer epoch %d", f.Txn.ID, f.Txn.State, f.Txn.ProducerID, f.Txn.ProducerEpoch)
 	}
 }
 
@@ -32,8 +32,8 @@ func epochKept(t *teller) {
 	if v.Name != "producer epoch" {
 		return
 	}
-	_, changed, _ := latest(t.past, func(_ int32, f *view.TxnChanged) bool { return f.Txn.ID == txn })
-	_, late, _ := latest(t.past, func(_ int32, f *view.TxnTimedOut) bool { return f.ID == txn })
+	_, changed, _ := t.past.Last(func(f view.TxnChanged) bool { return f.Txn.ID == txn })
+	_, late, _ := t.past.Last(func(f view.TxnTimedOut) bool { return f.ID == txn })
 	what := chosen(late > changed, "aborted the timed-out transaction", "ended the transaction")
 	t.did = fmt.Sprintf("n%d %s of %s, but wrote %s with the old producer epoch %d.", t.v.Node, what, txn, v.Of, v.Had)
 	t.should = fmt.Sprintf("It should have written %s with producer epoch %d, so that late requests of the old transaction are refused.", v.Of, v.Want)
@@ -44,17 +44,13 @@ func epochKept(t *teller) {
 func (t *teller) quorumSteps() {
 	t.fault(8, t.v.Node, 0, t.at, "")
 	told, before, until := 0, int32(0), t.at
-	for _, x := range slices.Backward(t.past) {
-		f, ok := x.Fact.(view.QuorumRole)
-		if !ok || f.Role != "leader" || told == 3 {
-			continue
-		}
-		if told++; before != 0 && int32(x.Node) != before {
-			t.fault(5, int32(x.Node), x.At, until, ". It was the active controller")
+	for x, f := range t.past.Backward(func(f view.QuorumRole) bool { return f.Role == "leader" && told < 3 }) {
+		if told++; before != 0 && x.Node != before {
+			t.fault(5, x.Node, x.At, until, ". It was the active controller")
 		} else if before == 0 && t.v.Node == 0 {
-			t.fault(8, int32(x.Node), x.At, until, "")
+			t.fault(8, x.Node, x.At, until, "")
 		}
-		before, until = int32(x.Node), x.At
+		before, until = x.Node, x.At
 		t.tell(8-told, x.At, before, "n%d became the active controller in %s epoch %d", x.Node, chosen(t.r.Plan.UsesZooKeeper(), "controller", "quorum"), f.Epoch)
 	}
 }
@@ -62,8 +58,8 @@ func (t *teller) quorumSteps() {
 // observed adds what happened to the record that a client saw, or to its partition. If the record was lost later,
 // that is the time of the wrong act.
 func (t *teller) observed() {
-	l := follow(t.r, t.v.Record)
-	if t.v.Record == 0 || t.v.Rule == "LIN" || t.v.Rule == "P1" || t.v.Rule == "L6" || l.sent == nil {
+	l := t.follow(t.v.Record)
+	if l == nil || t.v.Rule == "LIN" || t.v.Rule == "P1" || t.v.Rule == "L6" {
 		t.partitionSteps()
 		return
 	}

@@ -11,7 +11,6 @@ import (
 	"trial/engine/kafka/view"
 	"trial/internal/phrase"
 	"trial/internal/report/recording"
-	"trial/internal/xslices"
 )
 
 // asker names the client whose fetch from an offset the broker of the violation answers. Several clients may wait at
@@ -44,16 +43,18 @@ func refused(t *teller) {
 	if t.next(&f.Producer, who) {
 		return
 	}
-	first, at, leader := latest(t.past, func(_ int32, a *view.Appended) bool {
-		return t.part.is(&a.TP) && a.AsLeader && a.Producer.ID == f.Producer.ID && a.Producer.Epoch == f.Producer.Epoch && a.Producer.First == f.Producer.First
+	first, at, leader := t.partition().Last(func(a view.Appended) bool {
+		return a.AsLeader && a.Producer.ID == f.Producer.ID && a.Producer.Epoch == f.Producer.Epoch && a.Producer.First == f.Producer.First
 	})
 	if at < 0 {
 		return
 	}
-	later := xslices.Count(t.past, func(x recording.Fact) bool {
-		a, ok := x.Fact.(view.Appended)
-		return ok && a.AsLeader && a.Base > first.Base && a.Producer.ID == f.Producer.ID && !a.Control && t.part.is(&a.TP)
-	})
+	later := 0
+	for range t.partition().All(func(a view.Appended) bool {
+		return a.AsLeader && a.Base > first.Base && a.Producer.ID == f.Producer.ID && !a.Control
+	}) {
+		later++
+	}
 	t.tell(9, at, leader, "n%d appended %s's batch with sequence %d to %s at offset %d, and later %s of %s", leader, who, f.Producer.First, t.part.name, first.Base, phrase.Count(later, "more batch"), who)
 	t.attempts(f.Producer)
 	t.did = fmt.Sprintf("n%d refused %s's retry of sequence %d, although its log of %s has the batch at offset %d.", t.v.Node, who, f.Producer.First, t.part.name, first.Base)
@@ -63,9 +64,7 @@ func refused(t *teller) {
 
 // next explains a rejected batch that continues the sequence numbers in the log. It returns false for another one.
 func (t *teller) next(b *view.ProducerBatch, who string) bool {
-	last, at, node := latest(t.past, func(node int32, a *view.Appended) bool {
-		return node == t.v.Node && t.part.is(&a.TP) && a.Producer.ID == b.ID && !a.Control
-	})
+	last, at, node := t.replica().Last(func(a view.Appended) bool { return a.Producer.ID == b.ID && !a.Control })
 	wraps := last.Producer.Last == math.MaxInt32
 	if at < 0 || last.Producer.Epoch != b.Epoch || b.First != last.Producer.Last+1 && !(wraps && b.First == 0) {
 		return false

@@ -11,10 +11,10 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/report/recording"
 	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
 
@@ -27,10 +27,10 @@ func (l *life) replicated() {
 	fate := l.inBrokers()
 	for _, e := range fate.Steps {
 		switch at, node := clock.Instant(e.At), brokerID(e.Node); {
-		case e.Kind == ledger.Elected && e.Offset <= l.offset:
+		case e.Kind == ledger.Elected && e.Offset <= l.Offset:
 			l.electedWithout(at, node, fmt.Sprintf("Its log ended at offset %d, so it did not have the record", e.Offset))
 		case e.Kind == ledger.Elected:
-			l.electedWithout(at, node, fmt.Sprintf("Its log had another record at offset %d", l.offset))
+			l.electedWithout(at, node, fmt.Sprintf("Its log had another record at offset %d", l.Offset))
 		case e.Kind == ledger.Truncated:
 			l.tell(7, at, node, "n%d truncated its log to offset %d, which deleted the record", node, e.Offset)
 		case e.Kind == ledger.Recovered:
@@ -47,7 +47,7 @@ func (l *life) replicated() {
 	if l.gone = clock.Instant(fate.Gone); fate.Shrunk != nil {
 		l.tell(9, clock.Instant(fate.Shrunk.At), l.leader, "The ISR of %s shrank to n%d alone", l.part.name, l.leader)
 	}
-	hw, at, node := earliest(l.r.Facts, func(_ int32, f *view.HWMoved) bool { return f.Leader && f.To > l.offset && l.part.is(&f.TP) }, l.added)
+	hw, at, node := l.partition().Since(l.added).First(func(f view.HWMoved) bool { return f.Leader && f.To > l.Offset })
 	if at >= 0 && (l.gone == 0 || at < l.gone) {
 		l.tell(6, at, node, "The high watermark of %s reached %d: the record was committed", l.part.name, hw.To)
 	}
@@ -55,26 +55,19 @@ func (l *life) replicated() {
 
 // inBrokers returns what the brokers did with the record.
 func (l *life) inBrokers() ledger.Fate {
-	in, added := wiretap.Partition{Topic: l.r.Topic(l.sent.Topic), Number: int(l.sent.Partition)}, time.Duration(l.added)
+	in, added := wiretap.Partition{Topic: l.part.topic, Number: int(l.part.number)}, time.Duration(l.added)
 	var events []ledger.BrokerEvent
-	for _, x := range l.r.Facts {
-		if e := ledger.BrokerEventOf(time.Duration(x.At), fmt.Sprint("n", int32(x.Node)), x.Fact); e.In == in {
-			events = append(events, e)
-		}
+	for _, x := range l.partition() {
+		events = append(events, ledger.BrokerEventOf(time.Duration(x.At), plan.NodeName(x.Node), x.Fact))
 	}
 	isGone := l.r.Plan.Engine == nil && l.lost()
-	return ledger.FateOf(events, ledger.Append{In: in, Offset: l.offset, Leader: fmt.Sprint("n", l.leader), At: added, Since: added, Epoch: l.epoch,
+	return ledger.FateOf(events, ledger.Append{In: in, Offset: l.Offset, Leader: fmt.Sprint("n", l.leader), At: added, Since: added, Epoch: l.epoch,
 		IsGone: func(time.Duration) bool { return isGone }})
 }
 
 func brokerID(name string) int32 {
 	id, _ := strconv.Atoi(name[1:]) // inBrokers has named it
 	return int32(id)
-}
-
-// isCopy reports whether a batch that a follower appended contains the record. Another epoch can have another record at its offset.
-func (l *life) isCopy(a *view.Appended) bool {
-	return !a.AsLeader && a.LeaderEpoch == l.epoch && a.Base <= l.offset && l.offset <= a.Last && l.part.is(&a.TP)
 }
 
 // electedWithout adds the first leader without the record, and the fault of the previous one. log describes its log.
@@ -104,9 +97,9 @@ func (l *life) nextCrash() {
 	if l.seesLogs() || !l.lost() {
 		return
 	}
-	leader := l.leaderAt(l.done.At)
+	leader := l.leaderAt(l.Done)
 	if e := xslices.Find(l.r.Changes, func(e *checks.FaultEvent) bool {
-		return e.Node == leader && e.At >= l.done.At && (e.Kind == checks.Kill || e.Kind == checks.PowerFail || e.Kind == checks.Stop)
+		return e.Node == leader && e.At >= l.Done && (e.Kind == checks.Kill || e.Kind == checks.PowerFail || e.Kind == checks.Stop)
 	}); e != nil {
 		l.gone = e.At
 		l.fault(9, leader, e.At, e.At, "")
@@ -117,7 +110,7 @@ func (l *life) nextCrash() {
 // Later faults of it did not cause the change.
 func (l *life) ledUntil(at clock.Instant) clock.Instant {
 	for _, c := range l.isrChanges() {
-		if c.at > l.added && c.at < at && c.leader != l.leader {
+		if c.at > l.added && c.at < at && c.Leader != l.leader {
 			return c.at
 		}
 	}
@@ -126,14 +119,10 @@ func (l *life) ledUntil(at clock.Instant) clock.Instant {
 
 // copied tells where else the record is in the log.
 func (l *life) copied() {
-	for i := range l.r.History {
-		e := &l.r.History[i]
-		if e.Kind != history.Dumped || e.Record != l.id || e.Offset == l.offset {
-			continue
-		}
-		if a, at, node := l.appended(e.Offset); at >= 0 {
-			again := chosen(at > l.added, " again", "")
-			l.tell(10, at, node, "n%d appended %s%s at offset %d, with sequence %d and producer epoch %d", node, l.name(), again, e.Offset, a.Producer.First, a.Producer.Epoch)
+	for _, offset := range l.index.Final(l.ID) {
+		if c := l.CopyAt(offset); offset != l.Offset && c.Append != nil {
+			again := chosen(c.At > l.added, " again", "")
+			l.tell(10, c.At, c.Leader, "n%d appended %s%s at offset %d, with sequence %d and producer epoch %d", c.Leader, l.name(), again, offset, c.Producer.First, c.Producer.Epoch)
 		}
 	}
 }
@@ -150,16 +139,6 @@ func (l *life) unsynced(weight int, node int32, until clock.Instant) bool {
 	return false
 }
 
-// earliest returns the first fact of type F from a time on for which ok is true.
-func earliest[F any](facts []recording.Fact, ok func(node int32, f *F) bool, from clock.Instant) (found F, at clock.Instant, node int32) {
-	for _, x := range facts {
-		if f, is := x.Fact.(F); is && x.At >= from && ok(int32(x.Node), &f) {
-			return f, x.At, int32(x.Node)
-		}
-	}
-	return found, -1, 0
-}
-
 // read tells who received and who processed the record, and what its offset has at the end.
 func (l *life) read() {
 	var got []string
@@ -167,12 +146,12 @@ func (l *life) read() {
 	for i := range l.r.History {
 		e := &l.r.History[i]
 		switch {
-		case e.Kind == history.Delivered && e.Record == l.id:
+		case e.Kind == history.Delivered && e.Record == l.ID:
 			got, first = xslices.AppendNew(got, l.client(e.Client)), cmp.Or(first, e)
-		case e.Kind == history.Processed && e.Record == l.id:
+		case e.Kind == history.Processed && e.Record == l.ID:
 			l.tell(7, e.At, e.Client, "%s processed it, as a member of %s", l.client(e.Client), l.r.GroupName(e.Group))
-		case e.Kind == history.Dumped && e.Offset == l.offset && e.Record != l.id && l.holds(e):
-			l.tell(5, e.At, 0, "At the end, offset %d of %s has %s", l.offset, l.part.name, l.other(e.Record))
+		case e.Kind == history.Dumped && e.Offset == l.Offset && e.Record != l.ID && l.index.Partition(e.Topic, e.Partition) == l.Partition:
+			l.tell(5, e.At, 0, "At the end, offset %d of %s has %s", l.Offset, l.part.name, l.other(e.Record))
 		}
 	}
 	if len(got) == 1 {
@@ -182,53 +161,32 @@ func (l *life) read() {
 	}
 }
 
-// holds reports whether an event is about the partition of the record.
-func (l *life) holds(e *history.Event) bool {
-	return e.Topic == l.sent.Topic && e.Partition == l.sent.Partition
-}
-
-// final returns whether the final read found the record, and whether the partition was read to its end.
-func (l *life) final() (there, complete bool) {
-	for i := range l.r.History {
-		switch e := &l.r.History[i]; {
-		case e.Kind == history.Dumped && e.Record == l.id:
-			there = true
-		case e.Kind == history.DumpEnd && l.holds(e) && e.Why == "":
-			complete = true
-		}
-	}
-	return there, complete
-}
-
 // lost reports whether the record was acknowledged, and is not in the final log.
-func (l *life) lost() bool {
-	there, complete := l.final()
-	return complete && !there && !l.deleted && l.done != nil && l.done.Outcome == history.OK
-}
+func (l *life) lost() bool { return l.Partition.IsRead && l.IsMissing() && !l.deleted }
 
 // isCounted reports whether the checkers name the record as an example of a loss.
 func (l *life) isCounted() bool {
-	return slices.ContainsFunc(l.r.Result.Losses, func(x run.LossLine) bool { return x.First == l.id })
+	return slices.ContainsFunc(l.r.Result.Losses, func(x run.LossLine) bool { return x.First == l.ID })
 }
 
 // fate says in one sentence what became of the record, and why that is allowed.
 func (l *life) fate() string {
-	there, complete := l.final()
-	name := sentence(l.id.Name())
+	there, complete := l.index.Final(l.ID) != nil, l.Partition.IsRead
+	name := sentence(l.ID.Name())
 	name = name[:len(name)-1]
 	switch {
 	case there:
-		return fmt.Sprintf("%s is in %s at offset %d.", name, l.part.name, l.offset)
+		return fmt.Sprintf("%s is in %s at offset %d.", name, l.part.name, l.Offset)
 	case l.deleted:
 		return fmt.Sprintf("%s was deleted from %s by retention or DeleteRecords.", name, l.part.name)
-	case l.done != nil && l.done.Outcome == history.Fail:
+	case l.Outcome == history.Fail:
 		return fmt.Sprintf("%s was refused and is in no log.", name)
 	case complete && !l.seesLogs() && !l.isCounted():
 		return fmt.Sprintf("%s is not in the final log of %s. The run cannot read the logs of this engine, so it does not know why.", name, l.part.name)
-	case complete && l.sent.Acks == 0:
+	case complete && l.Acks == 0:
 		return fmt.Sprintf("%s was lost. acks=0 allows that: the producer does not wait for an answer.", name)
 	case complete && l.lost():
-		return fmt.Sprintf("%s was acknowledged with %s and lost%s.", name, acksName(l.sent.Acks), l.why())
+		return fmt.Sprintf("%s was acknowledged with %s and lost%s.", name, acksName(l.Acks), l.why())
 	case complete:
 		return fmt.Sprintf("%s is not in the final log of %s. Its producer was not told that it was written.", name, l.part.name)
 	}
@@ -240,9 +198,7 @@ func (l *life) ack() (view.ProduceAcked, bool) {
 	if l.r.Plan.Engine != nil { // its responses show neither the ISR nor the config
 		return view.ProduceAcked{}, false
 	}
-	a, at, _ := earliest(l.r.Facts, func(_ int32, f *view.ProduceAcked) bool {
-		return l.part.is(&f.TP) && f.Batch.Base <= l.offset && l.offset <= f.Batch.Last
-	}, l.added)
+	a, at, _ := l.partition().Since(l.added).First(func(f view.ProduceAcked) bool { return f.Batch.Base <= l.Offset && l.Offset <= f.Batch.Last })
 	return a, at >= 0
 }
 
@@ -260,6 +216,6 @@ func (l *life) small() string {
 
 // hasOneReplica reports whether the partition has never had a second replica. Its min.insync.replicas then has no effect.
 func (l *life) hasOneReplica() bool {
-	_, at, _ := earliest(l.r.Facts, func(_ int32, f *view.PartitionRegistered) bool { return l.part.is(&f.TP) && len(f.Replicas) > 1 }, 0)
+	_, at, _ := l.partition().First(func(f view.PartitionRegistered) bool { return len(f.Replicas) > 1 })
 	return at < 0
 }

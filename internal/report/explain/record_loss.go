@@ -15,8 +15,8 @@ import (
 func (l *life) allowedBy() *checks.Loss {
 	for i := range l.r.Result.AllowedLosses {
 		x := &l.r.Result.AllowedLosses[i]
-		if x.Topic == l.sent.Topic && x.Partition == l.sent.Partition && x.Epoch > l.epoch && x.Covers(l.offset) &&
-			(l.sent.Acks < 0 || l.offset < x.Committed) {
+		if l.index.Partition(x.Topic, x.Partition) == l.Partition && x.Epoch > l.epoch && x.Covers(l.Offset) &&
+			(l.Acks < 0 || l.Offset < x.Committed) {
 			return x
 		}
 	}
@@ -33,16 +33,16 @@ func (l *life) why() string {
 	onlyPower := true
 	for _, c := range x.Copies {
 		switch {
-		case c.Lost.From <= l.offset && l.offset < c.Lost.To && c.End <= l.offset:
+		case c.Lost.From <= l.Offset && l.Offset < c.Lost.To && c.End <= l.Offset:
 			failed, onlyPower = append(failed, c.Node), onlyPower && c.By == checks.PowerFail
-		case l.offset < c.End, c.Node == l.leader && l.offset >= x.Committed: // a deposed leader has committed it
+		case l.Offset < c.End, c.Node == l.leader && l.Offset >= x.Committed: // a deposed leader has committed it
 			kept = append(kept, c.Node)
 		}
 	}
 	switch small := l.small(); {
 	case x.Unclean && len(kept) > 0:
 		return fmt.Sprintf(". %s allows that: n%d became the leader without the record, although %s had it", l.uncleanBy(), x.Leader, brokers(kept))
-	case l.sent.Acks < 0 && small != "":
+	case l.Acks < 0 && small != "":
 		return small
 	case onlyPower && slices.Contains(failed, x.Leader) && len(kept) > 0 && l.lastReplicaSetting(x) != "":
 		return fmt.Sprintf(". %s: brokers acknowledge records before they are flushed to disk, and n%d, the last in-sync replica, lost power before the flush. It became the leader again although %s still had the record",
@@ -69,7 +69,7 @@ func (l *life) sharedRack(failed []int32) string {
 
 // uncleanBy names the config only if the topic was created with it. An administrator can also request an unclean election.
 func (l *life) uncleanBy() string {
-	p, topic := &l.r.Plan, l.r.Topic(l.sent.Topic)
+	p, topic := &l.r.Plan, l.part.topic
 	if slices.ContainsFunc(p.Topics, func(t plan.Topic) bool { return t.Name == topic && p.Config(&t, plan.UncleanElection) == "true" }) {
 		return plan.UncleanElection + "=true"
 	}
@@ -93,7 +93,7 @@ func (l *life) lastReplicaSetting(x *checks.Loss) string {
 
 // whyUncommitted is why for a record whose loss no election has allowed.
 func (l *life) whyUncommitted() string {
-	if l.sent.Acks != 1 {
+	if l.Acks != 1 {
 		return ""
 	}
 	switch had := l.holders(l.gone); {

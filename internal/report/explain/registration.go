@@ -14,15 +14,13 @@ func trusted(t *teller) {
 	n := t.v.Node
 	var reg view.BrokerRegistered
 	at := clock.Instant(-1)
-	for i := range t.upto { // the first report of its last registration
-		if f, ok := t.upto[i].Fact.(view.BrokerRegistered); ok && f.ID == n && f.Epoch > reg.Epoch {
-			reg, at = f, t.upto[i].At
-		}
+	for x, f := range t.upto.All(func(f view.BrokerRegistered) bool { return f.ID == n && f.Epoch > reg.Epoch }) {
+		reg, at = f, x.At // the first report of its last registration
 	}
 	list := t.isrChanges()
 	var before, after *isrChange // the registration
 	for i := range list {
-		if list[i].offset < reg.Offset {
+		if list[i].Offset < reg.Offset {
 			before = &list[i]
 		} else if after == nil {
 			after = &list[i]
@@ -33,14 +31,14 @@ func trusted(t *teller) {
 	}
 	t.only = true
 	t.fault(9, n, 0, at, "")
-	if before.leader < 0 {
+	if before.Leader < 0 {
 		t.tell(7, before.at, 0, "%s had no leader. %s", t.part.name, before.members())
 	}
 	in := before.where(n)
-	_, _, controller := latest(t.past, func(_ int32, x *view.QuorumRole) bool { return x.Role == "leader" })
+	_, _, controller := t.past.Last(func(x view.QuorumRole) bool { return x.Role == "leader" })
 	what := "joined the ISR of " + t.part.name
-	if now := &list[len(list)-1]; now.leader == n && now.elected {
-		what = fmt.Sprintf("became the leader of %s in leader epoch %d", t.part.name, now.epoch)
+	if now := &list[len(list)-1]; now.Leader == n && now.elected {
+		what = fmt.Sprintf("became the leader of %s in leader epoch %d", t.part.name, now.LeaderEpoch)
 	} else if t.v.Fact == "broker" {
 		what = "was unfenced as a member of the ISR of " + t.part.name
 	}
@@ -51,7 +49,7 @@ func trusted(t *teller) {
 		return
 	}
 	// Only the active controller knows what the broker has reported.
-	said, known, _ := latest(t.upto, func(node int32, x *view.BrokerRegistered) bool { return node == controller && x.Offset == reg.Offset })
+	said, known, _ := t.upto.On(controller).Last(func(x view.BrokerRegistered) bool { return x.Offset == reg.Offset })
 	if known >= 0 && said.Clean {
 		t.tell(10, at, n, "n%d registered again and reported a clean shutdown, although it had crashed. The controller n%d left it in the %s of %s", n, controller, in, t.part.name)
 		t.did = fmt.Sprintf("n%d %s after a crash, because it had reported a clean shutdown when it registered again.", n, what)
@@ -66,15 +64,15 @@ func trusted(t *teller) {
 
 // members names ISR and ELR.
 func (c *isrChange) members() string {
-	return fmt.Sprintf("The ISR was %s, the ELR %s", orEmpty(c.isr), orEmpty(c.elr))
+	return fmt.Sprintf("The ISR was %s, the ELR %s", orEmpty(c.ISR), orEmpty(c.ELR))
 }
 
 // where names the list that has a replica: ISR, ELR or "".
 func (c *isrChange) where(id int32) string {
 	switch {
-	case slices.Contains(c.isr, id):
+	case slices.Contains(c.ISR, id):
 		return "ISR"
-	case slices.Contains(c.elr, id):
+	case slices.Contains(c.ELR, id):
 		return "ELR"
 	}
 	return ""

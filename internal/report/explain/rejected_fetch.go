@@ -15,9 +15,7 @@ import (
 func rejectedFetch(t *teller) {
 	f := t.trigger.Fact.(view.HWMoved)
 	for _, m := range f.MaximalISR {
-		counted, at, _ := latest(t.past, func(node int32, x *view.FollowerFetched) bool {
-			return node == t.v.Node && x.Follower == m && x.LeaderEpoch == f.LeaderEpoch && t.part.is(&x.TP)
-		})
+		counted, at, _ := t.replica().Last(func(x view.FollowerFetched) bool { return x.Follower == m && x.LeaderEpoch == f.LeaderEpoch })
 		if !f.Leader || at < 0 || counted.Offset < f.To {
 			continue
 		}
@@ -27,14 +25,12 @@ func rejectedFetch(t *teller) {
 			}
 			t.only = true
 			t.election(8)
-			if own, at, _ := latest(t.past, func(node int32, x *view.Appended) bool {
-				return node == m && x.Last == counted.Offset-1 && t.part.is(&x.TP)
-			}); at >= 0 {
+			if own, at, _ := t.partition().On(m).Last(func(x view.Appended) bool { return x.Last == counted.Offset-1 }); at >= 0 {
 				role := chosen(own.AsLeader, "as the leader", "from another leader")
 				t.tell(7, at, m, "n%d appended offset %d in leader epoch %d, %s. n%d does not have this record", m, own.Last, own.LeaderEpoch, role, t.v.Node)
 			}
 			t.tell(10, q.At, m, "n%d fetched from offset %d. n%d answered \"%s\", but counted n%d as if it had all records below %d", m, q.Offset, t.v.Node, q.Result, m, counted.Offset)
-			if cut, at, _ := latest(t.past, func(node int32, x *view.Truncated) bool { return node == m && t.part.is(&x.TP) }); at >= q.At {
+			if cut, at, _ := t.partition().On(m).Last[view.Truncated](); at >= q.At {
 				t.tell(9, at, m, "n%d truncated its log from offset %d to %d, as this answer requires", m, cut.End, cut.To)
 			}
 			t.did = fmt.Sprintf("n%d, leader of %s, moved its high watermark from %d to %d because it counted n%d's fetch from offset %d, which it had answered with \"the logs differ\".",
@@ -48,7 +44,7 @@ func rejectedFetch(t *teller) {
 
 // election adds the last change of the leader.
 func (t *teller) election(weight int) {
-	f, at, node := latest(t.past, func(_ int32, x *view.BecameLeader) bool { return t.part.is(&x.TP) })
+	f, at, node := t.partition().Last[view.BecameLeader]()
 	if at >= 0 {
 		t.tell(weight, at, node, "n%d became the leader of %s in leader epoch %d; its log ended at offset %d", node, t.part.name, f.LeaderEpoch, f.Start)
 	}

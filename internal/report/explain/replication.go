@@ -21,14 +21,22 @@ var accounts = map[string]func(*teller){
 	"LIN": tooLate, "P1": tooLate, "L6": skipped, "V4": leftBehind, "V5": failing, "V7": failing, "V8": unanswered, "W8/broker": sameEpoch, "W12/ack": acknowledged,
 }
 
+// committed returns the highest high watermark that a leader of the partition has reached.
+func (t *teller) committed() (hw int64) {
+	for _, f := range t.partition().All(func(f view.HWMoved) bool { return f.Leader }) {
+		hw = max(hw, f.To)
+	}
+	return hw
+}
+
 func truncated(t *teller) {
 	f := t.trigger.Fact.(view.Truncated)
-	end := committed(t.past, t.part)
+	end := t.committed()
 	if f.Leader || f.To >= end {
 		return
 	}
 	to, leader := "", "the leader"
-	if b, at, _ := latest(t.past, func(node int32, b *view.BecameFollower) bool { return node == t.v.Node && t.part.is(&b.TP) }); at >= 0 {
+	if b, at, _ := t.replica().Last[view.BecameFollower](); at >= 0 {
 		leader = t.client(b.Leader)
 		if b.HW == f.To && at == t.at {
 			to = ", its own high watermark"
@@ -58,14 +66,12 @@ func highWatermark(t *teller) {
 		if m == t.v.Node {
 			continue
 		}
-		last, at, _ := latest(t.past, func(node int32, x *view.FollowerFetched) bool {
-			return node == t.v.Node && x.Follower == m && x.LeaderEpoch == f.LeaderEpoch && t.part.is(&x.TP)
-		})
+		last, at, _ := t.replica().Last(func(x view.FollowerFetched) bool { return x.Follower == m && x.LeaderEpoch == f.LeaderEpoch })
 		if at >= 0 && last.Offset >= f.To {
 			continue
 		}
 		role := "which it had proposed for the ISR"
-		if list := t.isrChanges(); len(list) > 0 && slices.Contains(list[len(list)-1].isr, m) {
+		if list := t.isrChanges(); len(list) > 0 && slices.Contains(list[len(list)-1].ISR, m) {
 			role = "which is in the ISR"
 		} else {
 			t.proposal(m)
@@ -74,9 +80,7 @@ func highWatermark(t *teller) {
 		if at >= 0 {
 			state = fmt.Sprintf("it knew only that n%d, %s, had the records below %d", m, role, last.Offset)
 		}
-		if before, at, _ := latest(t.past, func(node int32, x *view.FollowerFetched) bool {
-			return node == t.v.Node && x.Follower == m && t.part.is(&x.TP)
-		}); at >= 0 && before.LeaderEpoch != f.LeaderEpoch {
+		if before, at, _ := t.replica().Last(func(x view.FollowerFetched) bool { return x.Follower == m }); at >= 0 && before.LeaderEpoch != f.LeaderEpoch {
 			t.tell(9, at, m, "n%d last fetched from n%d at offset %d, in leader epoch %d", m, t.v.Node, before.Offset, before.LeaderEpoch)
 		}
 		t.did = fmt.Sprintf("n%d, leader of %s, moved its high watermark from %d to %d, but %s.", t.v.Node, t.part.name, f.From, f.To, state)
@@ -88,8 +92,8 @@ func highWatermark(t *teller) {
 
 // proposal adds when the leader asked the controller to add a replica to the ISR. From then on it waits for the replica.
 func (t *teller) proposal(replica int32) {
-	_, at, leader := latest(t.past, func(node int32, x *view.ISRProposed) bool {
-		return node == t.v.Node && t.part.is(&x.TP) && slices.ContainsFunc(x.Added, func(a view.AddedReplica) bool { return a.Broker == replica })
+	_, at, leader := t.replica().Last(func(x view.ISRProposed) bool {
+		return slices.ContainsFunc(x.Added, func(a view.AddedReplica) bool { return a.Broker == replica })
 	})
 	if at >= 0 {
 		t.tell(9, at, leader, "n%d asked the controller to add n%d to the ISR of %s. From then on the high watermark has to wait for n%d too", leader, replica, t.part.name, replica)
@@ -115,7 +119,7 @@ func proposed(t *teller) {
 
 func led(t *teller) {
 	f := t.trigger.Fact.(view.BecameLeader)
-	end := committed(t.past, t.part)
+	end := t.committed()
 	if end <= f.Start {
 		return
 	}
@@ -123,19 +127,19 @@ func led(t *teller) {
 	changes := t.isrChanges()
 	for i := len(changes) - 1; i > 0; i-- {
 		was := &changes[i-1]
-		if changes[i].leader != t.v.Node || was.leader == t.v.Node {
+		if changes[i].Leader != t.v.Node || was.Leader == t.v.Node {
 			continue
 		}
-		if !slices.Contains(was.isr, t.v.Node) && !slices.Contains(was.elr, t.v.Node) {
-			t.should = fmt.Sprintf("The controller should have waited for %s: n%d was not in the ISR.", brokers(append(append([]int32{}, was.isr...), was.elr...)), t.v.Node)
-			for _, id := range was.isr {
+		if !slices.Contains(was.ISR, t.v.Node) && !slices.Contains(was.ELR, t.v.Node) {
+			t.should = fmt.Sprintf("The controller should have waited for %s: n%d was not in the ISR.", brokers(append(append([]int32{}, was.ISR...), was.ELR...)), t.v.Node)
+			for _, id := range was.ISR {
 				t.fault(7, id, 0, t.at, ". It was in the ISR of %s", t.part.name)
 			}
 			t.isrSteps(9)
 			return
 		}
 		t.should = fmt.Sprintf("The controller should have removed n%d from the ISR and the ELR when it registered after its crash.", t.v.Node)
-		opened, at, _ := latest(t.past, func(node int32, x *view.LogOpened) bool { return node == t.v.Node && t.part.is(&x.TP) })
+		opened, at, _ := t.replica().Last[view.LogOpened]()
 		if at >= 0 && !opened.Clean {
 			t.tell(9, at, t.v.Node, "n%d restarted without a clean shutdown before. Its log of %s ended at offset %d", t.v.Node, t.part.name, opened.End)
 		}
@@ -159,7 +163,7 @@ func served(t *teller) {
 
 // role says whether the node of the violation leads the partition.
 func (t *teller) role() string {
-	if list := t.isrChanges(); len(list) > 0 && list[len(list)-1].leader != t.v.Node {
+	if list := t.isrChanges(); len(list) > 0 && list[len(list)-1].Leader != t.v.Node {
 		return "a follower"
 	}
 	return "the leader"
@@ -169,9 +173,7 @@ func (t *teller) role() string {
 func abortedUnlisted(t *teller) {
 	f := t.trigger.Fact.(view.FetchServed)
 	t.did = strings.Replace(t.did, "a read_committed consumer", t.asker(f.Asked)+" (read_committed)", 1)
-	marker, at, node := latest(t.past, func(_ int32, a *view.Appended) bool {
-		return a.Control && a.Base >= t.v.Offset && a.AsLeader && t.part.is(&a.TP)
-	})
+	marker, at, node := t.partition().Last(func(a view.Appended) bool { return a.Control && a.Base >= t.v.Offset && a.AsLeader })
 	if at >= 0 {
 		t.tell(9, at, node, "n%d appended the abort marker of %s to %s at offset %d", node, t.producer(marker.Producer.ID, marker.Producer.Epoch), t.part.name, marker.Base)
 	}
@@ -179,18 +181,18 @@ func abortedUnlisted(t *teller) {
 
 // fencedMember explains a fenced or stopping broker in an ISR.
 func fencedMember(t *teller) {
-	f, at, controller := latest(t.past, func(_ int32, x *view.AlterPartitionAccepted) bool { return t.part.is(&x.TP) })
+	f, at, controller := t.partition().Last[view.AlterPartitionAccepted]()
 	list := t.isrChanges()
 	if at < 0 || len(list) == 0 {
 		return
 	}
-	for _, id := range list[len(list)-1].isr {
-		b, since, _ := latest(t.upto, func(_ int32, x *view.BrokerRegistered) bool { return x.ID == id })
+	for _, id := range list[len(list)-1].ISR {
+		b, since, _ := t.upto.Last(func(x view.BrokerRegistered) bool { return x.ID == id })
 		if since < 0 || !b.Fenced && !b.Stopping {
 			continue
 		}
 		t.v.Node = controller
-		t.did = fmt.Sprintf("n%d, the active controller, accepted the ISR %s for %s from n%d, although n%d was fenced or stopping.", controller, brokers(list[len(list)-1].isr), t.part.name, f.Broker, id)
+		t.did = fmt.Sprintf("n%d, the active controller, accepted the ISR %s for %s from n%d, although n%d was fenced or stopping.", controller, brokers(list[len(list)-1].ISR), t.part.name, f.Broker, id)
 		t.fault(9, id, 0, t.at, "")
 		return
 	}

@@ -2,7 +2,6 @@ package explain
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"trial/checks"
@@ -128,7 +127,7 @@ func shareGroups(r *recording.Recording) (list []string) {
 
 // shareGroupStory tells when members began to read, and how many records were delivered again.
 func shareGroupStory(r *recording.Recording, name string, steps int) Story {
-	t := newTeller(r, checks.Violation{At: math.MaxInt64 - 1, Offset: -1, Group: name})
+	t := narrator(r, "", name)
 	var members []string
 	delivered, again, acks := 0, 0, map[history.ShareAck]int64{}
 	leaders := map[checks.Part]*history.ShareEvent{}

@@ -13,14 +13,12 @@ func openTransaction(t *teller) {
 	f := t.trigger.Fact.(view.FetchServed)
 	t.only = true
 	who, reader, stable := t.client(t.writer()), t.asker(f.Asked), t.v.Offset
-	first, at, leader := latest(t.past, func(_ int32, a *view.Appended) bool {
-		return a.AsLeader && a.Base <= stable && stable <= a.Last && t.part.is(&a.TP)
-	})
+	first, at, leader := t.partition().Last(func(a view.Appended) bool { return a.AsLeader && a.Base <= stable && stable <= a.Last })
 	if at >= 0 {
 		t.tell(8, at, leader, "%s's transaction wrote its first record in %s, at offset %d", who, t.part.name, stable)
 	}
 	t.endMarker(&first, who, f.HW)
-	if lead, at, _ := latest(t.past, func(node int32, x *view.BecameLeader) bool { return node == t.v.Node && t.part.is(&x.TP) }); at >= 0 && lead.LeaderEpoch > 0 {
+	if lead, at, _ := t.replica().Last[view.BecameLeader](); at >= 0 && lead.LeaderEpoch > 0 {
 		since := ""
 		if f.HW <= lead.Start {
 			since = fmt.Sprintf(". Since then the high watermark has not moved past offset %d, so no record of the new leader epoch is committed", f.HW)
@@ -40,16 +38,12 @@ func openTransaction(t *teller) {
 // endMarker adds whether the transaction that a batch belongs to has an end marker in the log, and whether that is
 // committed.
 func (t *teller) endMarker(first *view.Appended, who string, hw int64) {
-	marker, at, _ := latest(t.past, func(node int32, x *view.TxnEnded) bool {
-		return node == t.v.Node && x.Producer == first.Producer.ID && x.Offset > first.Base && t.part.is(&x.TP)
-	})
+	marker, at, _ := t.replica().Last(func(x view.TxnEnded) bool { return x.Producer == first.Producer.ID && x.Offset > first.Base })
 	if at >= 0 {
 		t.tell(10, at, t.v.Node, "n%d appended the end marker of %s's transaction at offset %d. It was not committed yet: the high watermark was still %d at %s", t.v.Node, who, marker.Offset, hw, instant(t.at))
 		return
 	}
-	last, at, node := latest(t.past, func(_ int32, a *view.Appended) bool {
-		return a.AsLeader && a.Producer.ID == first.Producer.ID && t.part.is(&a.TP)
-	})
+	last, at, node := t.partition().Last(func(a view.Appended) bool { return a.AsLeader && a.Producer.ID == first.Producer.ID })
 	if at >= 0 {
 		t.tell(10, at, node, "%s's transaction wrote its last record in %s, at offset %d. It has no end marker yet, so it is open", who, t.part.name, last.Last)
 	}
@@ -58,8 +52,8 @@ func (t *teller) endMarker(first *view.Appended, who string, hw int64) {
 // leaderBefore returns the leader of the epoch before, or 0.
 func (t *teller) leaderBefore(epoch int32) (id int32) {
 	for _, c := range t.isrChanges() {
-		if c.epoch < epoch && c.leader > 0 {
-			id = c.leader
+		if c.LeaderEpoch < epoch && c.Leader > 0 {
+			id = c.Leader
 		}
 	}
 	return id

@@ -3,6 +3,7 @@ package explain
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -11,7 +12,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks"
-	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
@@ -24,15 +24,16 @@ import (
 // teller collects what an explanation consists of.
 type teller struct {
 	r        *recording.Recording
+	index    *recording.Index
 	v        checks.Violation
-	at       clock.Instant    // when the wrong act happened
-	past     []recording.Fact // the facts until then
-	upto     []recording.Fact // past, with the trigger
-	trigger  *recording.Fact  // the fact that violated the rule; nil if no fact did
-	part     part             // the partition of the violation
-	memberID string           // the group member of the wrong act
-	faults   []int            // told faults, as indices of Changes
-	found    []Step           // possible steps
+	at       clock.Instant   // when the wrong act happened
+	past     recording.Facts // the facts until then
+	upto     recording.Facts // past, with the trigger
+	trigger  *recording.Fact // the fact that violated the rule; nil if no fact did
+	part     part            // the partition of the violation
+	memberID string          // the group member of the wrong act
+	faults   []int           // told faults, as indices of Changes
+	found    []Step          // possible steps
 	did      string
 	should   string
 	promise  string
@@ -47,12 +48,8 @@ type part struct {
 }
 
 func partOf(name string) part {
-	i := strings.LastIndexByte(name, '-')
-	if i < 0 {
-		return part{}
-	}
-	n, _ := strconv.ParseInt(name[i+1:], 10, 32)
-	return part{name, name[:i], int32(n)}
+	topic, number := plan.SplitPartition(name)
+	return part{name, topic, number}
 }
 
 func (p part) is(tp *view.TP) bool { return tp.Partition == p.number && tp.Topic == p.topic }
@@ -63,23 +60,31 @@ func newTeller(r *recording.Recording, v checks.Violation) *teller {
 	if v.Seq >= 0 && v.Seq < int64(len(r.History)) && r.History[v.Seq].Group > 0 {
 		v.Group = r.GroupName(r.History[v.Seq].Group)
 	}
-	if v.Partition == "" && v.Record != 0 {
-		for i := range r.History {
-			if e := &r.History[i]; e.Kind == history.SendInvoked && e.Record == v.Record {
-				v.Partition = fmt.Sprintf("%s-%d", r.Topic(e.Topic), e.Partition)
-			}
-		}
+	index := r.Index()
+	if x := index.Record(v.Record); v.Partition == "" && x != nil {
+		v.Partition = x.Partition.Name
 	}
-	t := &teller{r: r, v: v, at: v.At, part: partOf(v.Partition)}
+	t := &teller{r: r, index: index, v: v, at: v.At, part: partOf(v.Partition)}
 	t.move(v.At)
 	for i := len(t.past) - 1; i >= 0 && r.Facts[i].At == v.At && v.Fact != ""; i-- {
-		if f := &r.Facts[i]; f.Fact.FactName() == v.Fact && (v.Node == 0 || int32(f.Node) == v.Node || committedMetadata(f.Fact)) && t.about(f) {
+		if f := &r.Facts[i]; f.Fact.FactName() == v.Fact && (v.Node == 0 || f.Node == v.Node || committedMetadata(f.Fact)) && t.about(f) {
 			t.trigger, t.past, t.upto = f, r.Facts[:i], r.Facts[:i+1]
 			break
 		}
 	}
 	return t
 }
+
+// narrator returns a teller for a story without a violation, which has the whole run as its past.
+func narrator(r *recording.Recording, partition, group string) *teller {
+	return newTeller(r, checks.Violation{At: math.MaxInt64 - 1, Offset: -1, Partition: partition, Group: group})
+}
+
+// partition returns the past of the story's partition.
+func (t *teller) partition() recording.Facts { return t.past.Of(t.part.name) }
+
+// replica returns the past of that partition on the node of the violation.
+func (t *teller) replica() recording.Facts { return t.partition().On(t.v.Node) }
 
 // committedMetadata reports whether every node emits a fact: it is not about the node that does.
 func committedMetadata(f engine.Fact) bool {
@@ -92,7 +97,7 @@ func committedMetadata(f engine.Fact) bool {
 
 // move sets the time of the wrong act, if the violation has that of an earlier event.
 func (t *teller) move(at clock.Instant) {
-	t.at, t.past = at, factsUntil(t.r.Facts, at)
+	t.at, t.past = at, t.r.Facts.Until(at)
 	t.upto = t.past
 }
 
@@ -211,9 +216,9 @@ func (t *teller) names(s string) string {
 	})
 	s = topicID.ReplaceAllStringFunc(s, func(m string) string {
 		x := topicID.FindStringSubmatch(m)
-		for _, p := range partitions(t.r) {
-			if part := partOf(p); strings.HasPrefix(t.r.TopicID(part.topic), x[2]) && strconv.Itoa(int(part.number)) == x[1] {
-				return p
+		for _, p := range t.index.Partitions {
+			if p.Name != "" && strings.HasPrefix(fmt.Sprintf("%x", p.ID), x[2]) && strconv.Itoa(int(p.Partition)) == x[1] {
+				return p.Name
 			}
 		}
 		return m

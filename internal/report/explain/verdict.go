@@ -45,26 +45,18 @@ func Verdict(r *recording.Recording) Story {
 // member, or to the partition with the most leaders.
 func kept(r *recording.Recording) Story {
 	s := Story{Tone: Kept, Offset: -1}
-	for i := range r.Facts {
-		if f, ok := r.Facts[i].Fact.(view.GroupMemberRemoved); ok && f.Why == "expired" {
-			s = groupStory(r, f.Group, mostSteps)
-			break
+	if f, at, _ := r.Facts.First(func(f view.GroupMemberRemoved) bool { return f.Why == "expired" }); at >= 0 {
+		s = groupStory(r, f.Group, mostSteps)
+	}
+	name, led := "", map[string]int{"": 1}
+	for _, f := range r.Facts.All(func(f view.BecameLeader) bool { return !strings.HasPrefix(f.Topic, "__") }) {
+		p := nameOf(&f.TP)
+		if led[p]++; led[p] > led[name] {
+			name = p
 		}
 	}
-	if s.Steps == nil {
-		name, most := "", 0
-		led := map[string]int{}
-		for i := range r.Facts {
-			if f, ok := r.Facts[i].Fact.(view.BecameLeader); ok && !strings.HasPrefix(f.Topic, "__") {
-				p := nameOf(&f.TP)
-				if led[p]++; led[p] > most {
-					name, most = p, led[p]
-				}
-			}
-		}
-		if most > 1 {
-			s = partitionStory(r, name, mostSteps)
-		}
+	if s.Steps == nil && name != "" {
+		s = narrator(r, name, "").partitionStory(mostSteps)
 	}
 	which := chosen(r.Plan.Engine == nil, "", " that can be checked on this engine")
 	if logs := r.Result.LogStates; logs.Suspended() != nil {

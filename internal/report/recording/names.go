@@ -2,7 +2,6 @@ package recording
 
 import (
 	"cmp"
-	"encoding/hex"
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -68,10 +67,8 @@ type producerKey struct {
 func (r *Recording) Topic(id [16]byte) string {
 	if r.names.topics == nil {
 		r.names.topics = map[[16]byte]string{}
-		for _, f := range r.Facts {
-			if p, ok := f.Fact.(view.PartitionRegistered); ok {
-				r.names.topics[p.ID] = p.Topic
-			}
+		for _, p := range r.Facts.All[view.PartitionRegistered]() {
+			r.names.topics[p.ID] = p.Topic
 		}
 	}
 	return r.names.topics[id]
@@ -117,16 +114,4 @@ func (r *Recording) identify() {
 			r.names.producers[producerKey{q.Producer, q.Epoch}] = q.From
 		}
 	}
-}
-
-// TopicID returns the id of a topic in hexadecimal digits, or "".
-func (r *Recording) TopicID(name string) string {
-	_ = r.Topic([16]byte{})
-	id := ""
-	for k, v := range r.names.topics { // unordered: a topic that was created again has several ids, and the largest one is as good as another
-		if v == name {
-			id = max(id, hex.EncodeToString(k[:]))
-		}
-	}
-	return id
 }

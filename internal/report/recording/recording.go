@@ -1,12 +1,13 @@
 // Package recording keeps in memory what happened in a run: facts of the brokers, what clients
-// observed, faults and log lines. Explanations (internal/report/explain) and timelines (internal/report/timeline) are made from it.
+// observed, faults and log lines. Explanations, timelines and lessons are made from it. [Facts] has queries for single events, and
+// an [Index] says what became of each record.
 //
 // # Invariants
 //
 //   - a recording changes nothing in the run: the trace hash is that of the run without it
 //   - the events of each list are in the order in which they happened
 //
-// Not here: what the events mean.
+// Not here: verdicts, and sentences about the events.
 package recording
 
 import (
@@ -17,7 +18,6 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
-	"trial/engine/kafka/view"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
@@ -27,7 +27,7 @@ type Recording struct {
 	Plan    plan.Plan
 	Result  run.Result
 	Checked run.Result // the result of the run itself: without the time after Ended
-	Facts   []Fact
+	Facts   Facts
 	History []history.Event
 	Changes []checks.FaultEvent // what faults and the operator did to nodes, links and disks
 	Faults  []run.Struck        // the faults of the schedule
@@ -51,14 +51,6 @@ type Recording struct {
 	frames  frames
 	clients []plan.Client // started by actions
 	names   names
-}
-
-// Fact is a fact of a broker.
-type Fact struct {
-	At   clock.Instant
-	Node engine.NodeID
-	Fact engine.Fact
-	New  bool // it is the first report of a committed change of a partition or a broker, which every node reports
 }
 
 // Exit is the end of a process that was not killed.
@@ -119,11 +111,7 @@ func Along(r *Recording, o run.RunOptions) run.RunOptions {
 	all := o
 	all.Spans = &r.Spans
 	all.OnFact = both4(o.OnFact, func(at clock.Instant, node engine.NodeID, _ engine.Incarnation, f engine.Fact) {
-		if a, ok := f.(view.Appended); ok {
-			a.Data = nil // valid during the call only
-			f = a
-		}
-		r.Facts = append(r.Facts, Fact{At: at, Node: node, Fact: f})
+		r.Facts = append(r.Facts, FactOf(at, node, f))
 	})
 	all.OnMetadata = both4(o.OnMetadata, func(clock.Instant, engine.NodeID, engine.Fact, engine.Fact) { r.Facts[len(r.Facts)-1].New = true })
 	all.OnHistory = both(o.OnHistory, func(e history.Event) { r.History = append(r.History, e) })

@@ -24,7 +24,7 @@ func TestARecordingHasTheWholeRun(t *testing.T) {
 	}
 	leaders, acked := 0, int64(0)
 	for _, f := range r.Facts {
-		if _, ok := f.Fact.(view.BecameLeader); ok && r.Name(int32(f.Node)) != "" {
+		if _, ok := f.Fact.(view.BecameLeader); ok && r.Name(f.Node) != "" {
 			leaders++
 		}
 	}

@@ -10,7 +10,6 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
-	"trial/engine/kafka/view"
 	"trial/internal/report/explain"
 	"trial/internal/report/recording"
 	"trial/sim/cluster/plan"
@@ -55,8 +54,7 @@ func OfTest(r *recording.Recording, x Extra) *Doc {
 	if x.Story.Headline == "" {
 		x.Story = explain.Verdict(r)
 	}
-	b := &builder{r: r, extra: x, nodes: map[int32]int{}, ids: map[partID]int{}, end: us(clock.Instant(r.Result.Virtual))}
-	b.events = (&history.History{Events: r.History}).All()
+	b := &builder{r: r, extra: x, events: r.Events(), index: r.Index(), nodes: map[int32]int{}, end: us(clock.Instant(r.Result.Virtual))}
 	b.doc.Format = 1
 	b.runInfo()
 	b.findNodes()
@@ -84,21 +82,15 @@ func OfTest(r *recording.Recording, x Extra) *Doc {
 type builder struct {
 	r      *recording.Recording
 	events iter.Seq[*history.Event]
+	index  *recording.Index
 	extra  Extra
 	doc    Doc
 	end    int64
-	nodes  map[int32]int  // node id -> index
-	ids    map[partID]int // partition -> index
+	nodes  map[int32]int                // node id -> index
+	ids    map[*recording.Partition]int // in parts
 	parts  []*part
 	sends  []send
 	lost   map[history.RecordID]bool // see Outside.Lost
-}
-
-// partID identifies a partition. Topics are identified by id, because a deleted topic and a new one can have
-// the same name.
-type partID struct {
-	topic [16]byte
-	n     int32
 }
 
 func us(t clock.Instant) int64 { return int64(t) / 1000 }
@@ -129,9 +121,9 @@ func (b *builder) named(name string) int {
 	return slices.IndexFunc(b.doc.Nodes, func(n Node) bool { return n.Name == name })
 }
 
-// partition returns the index of a partition, or -1.
-func (b *builder) partition(id partID) int {
-	if i, ok := b.ids[id]; ok {
+// partition returns the index of a partition, or -1. A deleted topic and a new one can have the same name, so this takes the id.
+func (b *builder) partition(topic [16]byte, number int32) int {
+	if i, ok := b.ids[b.index.Partition(topic, number)]; ok {
 		return i
 	}
 	return -1
@@ -154,26 +146,12 @@ func (b *builder) groupNamed(name string) int {
 	return slices.IndexFunc(b.doc.Groups, func(g Group) bool { return g.Name == name })
 }
 
-func idOf(tp view.TP) partID { return partID{tp.ID, tp.Partition} }
-
-func observed(e *history.Event) partID { return partID{e.Topic, e.Partition} }
-
 // findPartitions lists the partitions in the order of the page: those of the plan's topics first, internal ones
 // after the others, the metadata log last.
 func (b *builder) findPartitions() {
-	for _, f := range b.r.Facts {
-		var tp view.TP
-		switch f := f.Fact.(type) {
-		case view.PartitionRegistered:
-			tp = f.TP
-		case view.LogOpened:
-			tp = f.TP
-		default:
-			continue
-		}
-		if _, ok := b.ids[idOf(tp)]; !ok {
-			b.ids[idOf(tp)] = 0
-			b.parts = append(b.parts, newPart(tp))
+	for _, p := range b.index.Partitions {
+		if p.Name != "" {
+			b.parts = append(b.parts, newPart(p))
 		}
 	}
 	inPlan := func(topic string) int {
@@ -184,13 +162,17 @@ func (b *builder) findPartitions() {
 		if x.Internal != y.Internal {
 			return map[bool]int{true: 1, false: -1}[x.Internal]
 		}
-		return cmp.Or(cmp.Compare(inPlan(x.Topic), inPlan(y.Topic)), cmp.Compare(x.Topic, y.Topic), cmp.Compare(x.id.n, y.id.n))
+		return cmp.Or(cmp.Compare(inPlan(x.Topic), inPlan(y.Topic)), cmp.Compare(x.Topic, y.Topic), cmp.Compare(x.of.Partition, y.of.Partition))
 	})
-	b.parts = append(b.parts, newPart(view.TP{Topic: "__cluster_metadata"}))
-	q := b.parts[len(b.parts)-1]
-	q.Name, q.Quorum = "metadata log", true
+	q := newPart(&recording.Partition{Topic: "__cluster_metadata", Name: "metadata log"})
+	q.Quorum, b.parts = true, append(b.parts, q)
+	b.numberPartitions()
+}
+
+func (b *builder) numberPartitions() {
+	b.ids = map[*recording.Partition]int{}
 	for i, p := range b.parts {
-		b.ids[p.id] = i
+		b.ids[p.of] = i
 	}
 }
 
@@ -217,7 +199,7 @@ func (b *builder) sendOf(id history.RecordID) int {
 	if id == 0 {
 		return -1
 	}
-	return slices.IndexFunc(b.sends, func(s send) bool { return s.id == id })
+	return slices.IndexFunc(b.sends, func(s send) bool { return s.ID == id })
 }
 
 // differences returns the difference between each value and the one before it.

@@ -1,11 +1,12 @@
 package timeline
 
 import (
+	"cmp"
 	"fmt"
 	"path"
+	"slices"
 
 	"trial/checks"
-	"trial/clock"
 	"trial/engine/kafka/view"
 )
 
@@ -19,15 +20,8 @@ var diskEvents = map[checks.FaultKind]struct{ what, text string }{
 // disks lists what happened to disks: failures, corruption, and data that power failures removed.
 func (b *builder) disks() {
 	b.doc.Disks = []DiskEvent{}
-	facts := b.r.Facts
-	offline := func(until clock.Instant) {
-		for ; len(facts) > 0 && facts[0].At <= until; facts = facts[1:] {
-			if f, ok := facts[0].Fact.(view.VolumeOffline); ok {
-				b.doc.Disks = append(b.doc.Disks, DiskEvent{
-					At: us(facts[0].At), Node: b.node(int32(facts[0].Node)), Dir: int(f.Volume), Partition: -1, What: "offline", Text: "the log directory is offline: " + f.Reason,
-				})
-			}
-		}
+	for x, f := range b.r.Facts.All[view.VolumeOffline]() {
+		b.doc.Disks = append(b.doc.Disks, DiskEvent{At: us(x.At), Node: b.node(x.Node), Dir: int(f.Volume), Partition: -1, What: "offline", Text: "the log directory is offline: " + f.Reason})
 	}
 	for _, e := range b.r.Changes {
 		kind, ok := diskEvents[e.Kind]
@@ -35,7 +29,6 @@ func (b *builder) disks() {
 		if !ok || n < 0 {
 			continue
 		}
-		offline(e.At)
 		d := DiskEvent{At: us(e.At), Node: n, Dir: -1, Partition: -1, What: kind.what, Text: kind.text}
 		if e.Hit != "" && e.Kind == checks.DiskFail {
 			d.Text = "disk error during " + e.Hit
@@ -46,7 +39,7 @@ func (b *builder) disks() {
 		}
 		b.losses(d, e.Lost)
 	}
-	offline(1<<63 - 1)
+	slices.SortStableFunc(b.doc.Disks, func(x, y DiskEvent) int { return cmp.Compare(x.At, y.At) })
 }
 
 // losses adds an event for every partition of which a file was changed.

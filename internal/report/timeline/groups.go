@@ -161,7 +161,7 @@ func (b *builder) ownership(of func(name string) *Group) {
 	}
 	latest := map[claim]int{} // its position in Owned
 	for e := range b.events {
-		n, p, at := b.node(e.Client), b.partition(observed(e)), us(e.At)
+		n, p, at := b.node(e.Client), b.partition(e.Topic, e.Partition), us(e.At)
 		if n < 0 || p < 0 || e.Kind != history.Assigned && e.Kind != history.Revoked && e.Kind != history.Lost {
 			continue
 		}

@@ -14,7 +14,7 @@ func (b *builder) inside() {
 	}
 	in := inside{b: b, p: b.parts[b.doc.Story.Partition], caches: map[int]Cache{}}
 	for _, x := range b.r.Facts {
-		if n := b.node(int32(x.Node)); n >= 0 {
+		if n := b.node(x.Node); n >= 0 {
 			in.fact(us(x.At), n, x.Fact)
 		}
 	}
@@ -28,7 +28,7 @@ type inside struct {
 }
 
 func (in *inside) fact(at int64, n int, f any) {
-	if x, ok := f.(view.PartitionFact); !ok || idOf(x.About()) != in.p.id {
+	if x, ok := f.(view.PartitionFact); !ok || x.About() != in.p.of.TP {
 		return
 	}
 	switch f := f.(type) {

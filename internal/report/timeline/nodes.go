@@ -39,16 +39,18 @@ func (b *builder) findNodes() {
 	for i := range p.Clients {
 		b.addClient(firstClient+int32(i), 0)
 	}
-	others := maps.Clone(b.r.Nodes)
-	if others == nil {
-		others = map[int32]string{}
+	started := map[int32]int64{} // of the clients that have done anything
+	for _, e := range slices.Backward(b.r.History) {
+		started[e.Client] = us(e.At)
 	}
-	for i := range b.r.History {
-		others[b.r.History[i].Client] = ""
+	for id, name := range b.r.Nodes { // unordered: each on its own
+		if b.extra.Services[name] != "" {
+			started[id] = 0
+		}
 	}
-	for _, id := range slices.Sorted(maps.Keys(others)) {
-		if _, known := b.nodes[id]; !known && b.startOf(id) >= 0 {
-			b.addClient(id, b.startOf(id))
+	for _, id := range slices.Sorted(maps.Keys(started)) {
+		if b.node(id) < 0 {
+			b.addClient(id, started[id])
 		}
 	}
 	for i := range b.r.History {
@@ -56,18 +58,6 @@ func (b *builder) findNodes() {
 			b.role(&b.doc.Nodes[b.node(e.Client)], e)
 		}
 	}
-}
-
-// startOf returns when a client that is not in the plan started, or -1 if it has done nothing.
-func (b *builder) startOf(id int32) int64 {
-	if b.extra.Services[b.r.Nodes[id]] != "" {
-		return 0
-	}
-	i := slices.IndexFunc(b.r.History, func(e history.Event) bool { return e.Client == id })
-	if i < 0 {
-		return -1
-	}
-	return us(b.r.History[i].At)
 }
 
 // role derives the kind of a client from what it does.

@@ -73,8 +73,9 @@ const mostEvents = 2_000_000
 // OfOutside returns the timeline of a real cluster. The history must not be empty.
 func OfOutside(o *Outside) *Doc {
 	h := o.History
-	b := &builder{r: &recording.Recording{Groups: map[int32]string{}}, nodes: map[int32]int{}, ids: map[partID]int{}, end: us(h.At(h.Len() - 1).At)}
+	b := &builder{r: &recording.Recording{Groups: map[int32]string{}}, nodes: map[int32]int{}, end: us(h.At(h.Len() - 1).At)}
 	b.r.Result.Violations, b.events = o.Violations, o.sample(uint64(1+h.Len()/mostEvents))
+	b.index = recording.NewIndex(nil, b.events)
 	b.doc = Doc{Format: 1, Charts: o.Charts, Run: RunInfo{Title: o.Title, Verdict: o.Verdict, Events: h.Len(), End: b.end, Replay: o.Replay, Plan: o.Report, Outside: true}}
 	brokers := b.outsideNodes(o)
 	b.outsidePartitions(o, brokers)
@@ -94,7 +95,7 @@ func OfOutside(o *Outside) *Doc {
 	}
 	b.story(story)
 	if i := slices.IndexFunc(b.sends, func(s send) bool { return s.fate == lost }); i >= 0 && b.doc.Story.Partition < 0 {
-		b.doc.Story.Partition, b.doc.Story.At = b.sends[i].partition, b.sends[i].done
+		b.doc.Story.Partition, b.doc.Story.At = b.sends[i].partition, us(b.sends[i].Done)
 	}
 	return &b.doc
 }
@@ -171,20 +172,16 @@ func (b *builder) outsidePartitions(o *Outside, brokers map[int32]int) {
 	}
 	indexes := func(list []int32) []int { return xslices.Map(list, func(id int32) int { return brokers[id] }) }
 	for _, x := range o.Leaders {
-		tp := view.TP{Topic: x.Topic, ID: view.TopicID(ids[x.Topic]), Partition: x.Partition}
-		i := b.partition(idOf(tp))
-		if i < 0 {
-			i, b.parts = len(b.parts), append(b.parts, newPart(tp))
-			b.ids[idOf(tp)] = i
-		}
-		p := b.parts[i]
+		of := b.index.Named(view.TP{Topic: x.Topic, ID: view.TopicID(ids[x.Topic]), Partition: x.Partition})
+		p := *xslices.FindOrAdd(&b.parts, newPart(of), func(p **part) bool { return (*p).of == of })
 		p.Meta = append(p.Meta, Meta{At: us(x.At), Leader: brokers[x.Leader], Epoch: x.Epoch, ISR: indexes(x.ISR), Replicas: indexes(x.Replicas)})
 		for _, n := range indexes(x.Replicas) {
 			p.Replicas = xslices.AppendNew(p.Replicas, n)
 		}
 	}
-	slices.SortStableFunc(b.parts, func(x, y *part) int { return cmp.Or(cmp.Compare(x.Topic, y.Topic), cmp.Compare(x.id.n, y.id.n)) })
-	for i, p := range b.parts {
-		b.ids[p.id], b.doc.Partitions = i, append(b.doc.Partitions, p.Partition)
-	}
+	slices.SortStableFunc(b.parts, func(x, y *part) int {
+		return cmp.Or(cmp.Compare(x.Topic, y.Topic), cmp.Compare(x.of.Partition, y.of.Partition))
+	})
+	b.numberPartitions()
+	b.doc.Partitions = xslices.Map(b.parts, func(p *part) Partition { return p.Partition })
 }

@@ -1,12 +1,12 @@
 package timeline
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"trial/engine/kafka/view"
+	"trial/internal/report/recording"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
@@ -14,17 +14,17 @@ import (
 // part is a partition while the timeline is made.
 type part struct {
 	Partition
-	id   partID
+	of   *recording.Partition
 	logs map[int]*Log // by node, with values instead of differences
 }
 
-func newPart(tp view.TP) *part {
+func newPart(p *recording.Partition) *part {
 	return &part{
 		Partition: Partition{
-			Name: fmt.Sprintf("%s-%d", tp.Topic, tp.Partition), Topic: tp.Topic, Internal: strings.HasPrefix(tp.Topic, "__"),
+			Name: p.Name, Topic: p.Topic, Internal: strings.HasPrefix(p.Topic, "__"),
 			Replicas: []int{}, Meta: []Meta{}, Leads: [][5]int64{}, Cuts: [][4]int64{}, Starts: [][3]int64{}, Logs: []Log{},
 		},
-		id: idOf(tp), logs: map[int]*Log{},
+		of: p, logs: map[int]*Log{},
 	}
 }
 
@@ -71,7 +71,7 @@ func valueAt(ts, vs []int64, at int64) int64 {
 // partitions collects leaders, replicas and the ends of all logs.
 func (b *builder) partitions() {
 	for _, x := range b.r.Facts {
-		at, n := us(x.At), b.node(int32(x.Node))
+		at, n := us(x.At), b.node(x.Node)
 		if n < 0 {
 			continue
 		}
@@ -86,7 +86,7 @@ func (b *builder) partitions() {
 }
 
 func (b *builder) partitionFact(at int64, n int, f any, isNew bool) {
-	of := func(tp view.TP) *part { return b.parts[b.ids[idOf(tp)]] }
+	of := func(tp view.TP) *part { return b.parts[b.ids[b.index.Named(tp)]] }
 	switch f := f.(type) {
 	case view.Appended:
 		of(f.TP).log(n).setEnd(at, f.Last+1)

@@ -5,24 +5,19 @@ import (
 	"slices"
 
 	"trial/checks/history"
+	"trial/internal/report/recording"
 )
 
-// shareReads adds the deliveries to share groups. A delivery count above 1 shows as a repetition.
-func (o *observations) shareReads() {
-	before := len(o.reads)
-	for i := range o.b.r.Result.Shares {
-		e := &o.b.r.Result.Shares[i]
-		n, p := o.b.node(e.Client), o.b.partition(partID{e.Topic, e.Partition})
-		if e.Kind != history.ShareAcquired || n < 0 || p < 0 {
-			continue
-		}
-		for _, r := range e.Records {
-			o.reads = append(o.reads, read{at: us(e.Done), client: n, partition: p, offset: r.Offset, count: 1, again: e.Deliveries > 1})
+// withShareReads returns the deliveries, with those to share groups. A delivery count above 1 shows as a repetition.
+func (b *builder) withShareReads() []recording.Read {
+	reads := slices.Clone(b.index.Reads)
+	for _, e := range b.r.Result.Shares {
+		for i := 0; i < len(e.Records) && e.Kind == history.ShareAcquired; i++ {
+			reads = append(reads, recording.Read{At: e.Done, Client: e.Client, Partition: b.index.Partition(e.Topic, e.Partition), Offset: e.Records[i].Offset, Again: e.Deliveries > 1})
 		}
 	}
-	if len(o.reads) > before {
-		slices.SortStableFunc(o.reads, func(x, y read) int { return cmp.Compare(x.at, y.at) })
-	}
+	slices.SortStableFunc(reads, func(x, y recording.Read) int { return cmp.Compare(x.At, y.At) })
+	return reads
 }
 
 // shareGroups adds the members of share groups, and their partitions. Several members may have one partition. A member
@@ -35,7 +30,7 @@ func (b *builder) shareGroups(of func(name string) *Group) {
 	last, open := map[client]*history.ShareEvent{}, map[client][]int{} // its assignment, and the positions in Owned
 	for i := range b.r.Result.Shares {
 		e := &b.r.Result.Shares[i]
-		c, p, at := client{e.Group, b.node(e.Client)}, b.partition(partID{e.Topic, e.Partition}), us(e.Done)
+		c, p, at := client{e.Group, b.node(e.Client)}, b.partition(e.Topic, e.Partition), us(e.Done)
 		if e.Kind != history.ShareAssigned || c.node < 0 || p < 0 {
 			continue
 		}

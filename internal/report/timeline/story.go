@@ -108,18 +108,18 @@ func (b *builder) lostRange() {
 	if first < 0 || !isLost(b.sends[first]) {
 		first = slices.IndexFunc(b.sends, func(r send) bool {
 			const soon = 10_000 // a new leader's followers truncate at their next fetch
-			return isLost(r) && (s.Record < 0 && r.offset == s.Offset || max(s.At-b.leadOf(r)[0], b.leadOf(r)[0]-s.At) < soon)
+			return isLost(r) && (s.Record < 0 && r.Offset == s.Offset || max(s.At-b.leadOf(r)[0], b.leadOf(r)[0]-s.At) < soon)
 		})
 	}
 	if first < 0 {
 		return
 	}
 	told := b.sends[first]
-	s.Record, s.From, s.Until, s.Holder = first, told.offset, b.leadOf(told)[0], int(b.parts[s.Partition].Leads[told.lostBy-1][1])
+	s.Record, s.From, s.Until, s.Holder = first, told.Offset, b.leadOf(told)[0], int(b.parts[s.Partition].Leads[told.lostBy-1][1])
 	for _, r := range b.sends {
 		if isLost(r) && r.lostBy == told.lostBy {
 			// A leader that is cut off goes on acknowledging records after the election.
-			s.From, s.To, s.Until, s.Count = min(s.From, r.offset), max(s.To, r.offset+1), max(s.Until, r.done), s.Count+1
+			s.From, s.To, s.Until, s.Count = min(s.From, r.Offset), max(s.To, r.Offset+1), max(s.Until, us(r.Done)), s.Count+1
 		}
 	}
 }

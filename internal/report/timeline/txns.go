@@ -28,7 +28,7 @@ func (b *builder) transactions() {
 		t := &b.doc.Txns[k]
 		switch e.Kind {
 		case history.SendInvoked, history.TxnOffsets:
-			if p := b.partition(observed(e)); p >= 0 && !slices.Contains(t.Partitions, p) {
+			if p := b.partition(e.Topic, e.Partition); p >= 0 && !slices.Contains(t.Partitions, p) {
 				t.Partitions = append(t.Partitions, p)
 			}
 		case history.TxnEndInvoked:

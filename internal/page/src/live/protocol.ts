@@ -144,10 +144,7 @@ export interface Producer {
 export interface Sends {
   partition: string;
   rate: number; // records a second, in the last second
-  sent: number;
-  acked: number;
   waiting: number;
-  failed: number;
   since?: number; // µs: when the oldest waiting record was sent
 }
 
@@ -238,7 +235,6 @@ export interface Mark {
 export interface Rate {
   width: number; // µs of one bar
   acked: number[];
-  read: number[];
 }
 
 /** Line is a line of the plan that a person can read and remove. */
