@@ -2,10 +2,8 @@ package simtest
 
 import (
 	"slices"
-	"strings"
 	"time"
 
-	"trial/faults/catalog"
 	"trial/internal/service/coverage"
 	"trial/internal/service/known"
 	"trial/internal/service/promise"
@@ -54,7 +52,7 @@ func (c *Cluster) brokeAt(at time.Duration, key, title string, f *promise.Failur
 // lastEnd returns when the previous process of a machine has ended, or 0.
 func lastEnd(machine string, story promise.Faults, crashes []promise.Crash) (at time.Duration) {
 	for _, f := range story {
-		if slices.Contains(strings.Fields(strings.ReplaceAll(f.Text+" "+f.Who, ",", "")), machine) && catalog.Of(f.Action()).EndsProcess() {
+		if f.Ends(machine) {
 			at = time.Duration(f.At)
 		}
 	}

@@ -243,7 +243,7 @@ func (c *Cluster) reportViolation(title string, found *promise.Failure) {
 		code = c.codeOf(found)
 	}
 	for _, f := range found.Suspects() {
-		c.note(testrun.Note{Kind: testrun.NoteSuspect, At: f.At, Text: f.Text})
+		c.note(testrun.Note{Kind: testrun.NoteSuspect, At: f.At, Spec: &f.Spec})
 	}
 	c.violate(found.Key()+" "+where, where+": ", found, code)
 }

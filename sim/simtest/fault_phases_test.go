@@ -69,7 +69,7 @@ func sendLate(c *Cluster) {
 
 func hasLateFault(o testrun.Outcome, action string) bool {
 	return slices.ContainsFunc(o.Script.Story, func(f promise.Fault) bool {
-		return f.Own == 0 && time.Duration(f.At) > 2*time.Minute && strings.HasPrefix(f.Text, action)
+		return f.Own == 0 && time.Duration(f.At) > 2*time.Minute && strings.HasPrefix(f.String(), action)
 	})
 }
 

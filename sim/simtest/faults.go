@@ -3,12 +3,12 @@ package simtest
 import (
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/service"
-	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
 	"trial/internal/xslices"
@@ -19,8 +19,8 @@ import (
 )
 
 // tell notes that a fault has begun.
-func (c *Cluster) tell(at clock.Instant, own int, text string, nodes []string, f faults.Fault) {
-	c.note(testrun.Note{Kind: testrun.NoteFault, At: at, Own: own, Text: text, Nodes: nodes, Fault: c.kindOf(f, nodes)})
+func (c *Cluster) tell(at clock.Instant, own int, written faults.Fault, nodes []string, f faults.Fault) {
+	c.note(testrun.Note{Kind: testrun.NoteFault, At: at, Own: own, Spec: &written, Nodes: nodes, Fault: c.kindOf(f, nodes)})
 	if c.live != nil && (f.Action == faults.Power || f.Action == faults.Lose) {
 		c.notePowerFailure(nodes)
 	}
@@ -30,8 +30,9 @@ func (c *Cluster) tell(at clock.Instant, own int, text string, nodes []string, f
 }
 
 // tellEnd notes that the function has ended the faults of some nodes, or all if these are nil.
-func (c *Cluster) tellEnd(at clock.Instant, text string, nodes []string) {
-	c.note(testrun.Note{Kind: testrun.NoteFault, At: at, Own: -1, Text: text, Nodes: nodes})
+func (c *Cluster) tellEnd(at clock.Instant, line string, nodes []string) {
+	action, detail, _ := strings.Cut(line, " ")
+	c.note(testrun.Note{Kind: testrun.NoteFault, At: at, Own: -1, Spec: &faults.Fault{Action: faults.Action(action), Detail: detail}, Nodes: nodes})
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if nodes == nil {
@@ -47,7 +48,7 @@ func (c *Cluster) struck(f run.Struck) {
 	if f.Skipped == "" && !f.Ended {
 		c.noteKill(f)
 		c.noteStrike(f)
-		c.tell(f.At, c.injecting, ledger.TextOf(c.clientFaults.occurred(f.Fault)), f.Nodes, f.Fault)
+		c.tell(f.At, c.injecting, c.clientFaults.occurred(f.Fault), f.Nodes, f.Fault)
 		c.saw.FollowSteps(func(x promise.FaultStep) { c.note(testrun.Note{Kind: testrun.NoteStep, Step: &x}) })
 		c.db.disconnect(f)
 		c.followGiven(f)
@@ -183,7 +184,7 @@ func (c *Cluster) Cut(a, b string) bool {
 		err := c.stage.Cut(a, b)
 		if err == nil {
 			c.byHand()
-			c.tell(at, c.injecting, line, nodes, faults.Fault{Action: faults.Cut})
+			c.tell(at, c.injecting, faults.Fault{Action: faults.Cut, Left: targets(a), Right: targets(b)}, nodes, faults.Fault{Action: faults.Cut})
 		}
 		return err
 	})
@@ -244,10 +245,16 @@ func (c *Cluster) strikeNow(action faults.Action, target string, do func(string)
 		err := do(target)
 		if err == nil {
 			c.byHand()
-			c.tell(at, c.injecting, line, nodes, faults.Fault{Action: action})
+			c.tell(at, c.injecting, faults.Fault{Action: action, Left: targets(target)}, nodes, faults.Fault{Action: action})
 		}
 		return err
 	})
+}
+
+// targets parses one side of a fault that the stage has accepted.
+func targets(side string) []faults.Target {
+	list, _ := faults.ParseTargets(side)
+	return list
 }
 
 // strike injects a fault of the function, unless shrinking leaves it out.

@@ -106,7 +106,7 @@ func (s *situation) Requests(class string) (n int) {
 
 func (s *situation) Hit(_ *rounds.Injection, f faults.Fault, _ []string) bool {
 	if service.IsEvent(f) { // Cluster.struck gets the others
-		s.c.tell(f.At, 0, f.String(), nil, f)
+		s.c.tell(f.At, 0, f, nil, f)
 	}
 	if awaitsGiveUp(f) {
 		for _, load := range s.c.feeds {

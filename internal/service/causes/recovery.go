@@ -5,7 +5,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/faults"
 	"trial/internal/service"
 	"trial/internal/service/ledger"
 	"trial/internal/wire"
@@ -29,7 +28,7 @@ func OfCrashLoop(crashes []ledger.Crash) *Explanation {
 func OfOutOfMemory(kills []ledger.Crash, all ledger.Faults, since time.Duration) *Explanation {
 	t := newTimeline(nil)
 	for _, f := range xslices.Filter(all, func(f ledger.Fault) bool { return since <= f.Time() && f.Time() <= kills[0].At }) {
-		t.add(f.As(either(service.IsEvent(faults.Fault{Action: f.Action()}), ledger.Workload, ledger.FaultInjected), ""))
+		t.add(f.As(either(service.IsEvent(f.Spec), ledger.Workload, ledger.FaultInjected), ""))
 	}
 	if t.add(kills[0].Event()); len(kills) > 1 {
 		t.repeats(ledger.Exited, len(kills)-1, kills[len(kills)-1].At, 0)

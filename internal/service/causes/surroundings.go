@@ -116,7 +116,7 @@ func (e *Entry) ends(machine string) bool {
 // mislead a service long after it was made.
 func (t *timeline) workload(r ledger.Record) {
 	for _, f := range t.Faults {
-		entry, err := service.ParseEntry("0s " + f.Text)
+		entry := f.Spec
 		d := xslices.Find(t.Deletions, func(d *ledger.Deletion) bool {
 			return d.At >= f.Time() && d.Partition == r.In() && d.Compaction == (f.Action() == service.Compaction)
 		})
@@ -128,7 +128,7 @@ func (t *timeline) workload(r ledger.Record) {
 			if slices.ContainsFunc(t.Sends, func(x ledger.Record) bool { return x.In() == r.In() && x.Send().Txn != nil }) {
 				t.add(f.As(ledger.Workload, "")).as("markers")
 			}
-		case err != nil || !service.IsEvent(entry) || service.Jumps(entry) || service.OfPlatform(entry) || service.IsShape(entry):
+		case !service.IsEvent(entry) || service.Jumps(entry) || service.OfPlatform(entry) || service.IsShape(entry):
 		case entry.Action != service.VariedRecord && sent != nil && f.Time() <= sent.At && sent.At <= f.Time()+time.Duration(entry.For):
 			t.add(f.As(ledger.Workload, ""))
 		}
@@ -138,8 +138,8 @@ func (t *timeline) workload(r ledger.Record) {
 // clocks adds the jumps of all clocks, and the faults of single ones.
 func (t *timeline) clocks() {
 	for _, f := range t.Faults {
-		switch entry, err := service.ParseEntry("0s " + f.Text); {
-		case err != nil || !service.ChangesClocks(entry):
+		switch entry := f.Spec; {
+		case !service.ChangesClocks(entry):
 		case service.SetsClock(entry):
 			t.add(f.As(ledger.FaultInjected, ""))
 		default:
@@ -163,7 +163,7 @@ func (t *timeline) expiries() {
 		t.add(x.Event()).saying("id-expired", x.Member)
 	}
 	d := xslices.Find(t.Deletions, func(d *ledger.Deletion) bool { return d.Partition == in && !d.Compaction })
-	if d != nil && slices.ContainsFunc(t.Faults, func(f ledger.Fault) bool { return service.Jumps(faults.Fault{Action: f.Action()}) }) {
+	if d != nil && slices.ContainsFunc(t.Faults, func(f ledger.Fault) bool { return service.Jumps(f.Spec) }) {
 		t.add(d.Event()).minor()
 	}
 }

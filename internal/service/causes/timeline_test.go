@@ -3,6 +3,7 @@ package causes
 import (
 	"testing"
 
+	"trial/faults"
 	"trial/internal/service/ledger"
 	"trial/internal/xslices"
 )
@@ -37,7 +38,7 @@ func TestARequestWithoutAKnownServerShowsTheErrorWithItsID(t *testing.T) {
 }
 
 func TestAFaultOfSeveralMachinesIsShownOnce(t *testing.T) {
-	s := newTimeline(&ledger.Ledger{History: &ledger.History{}, Faults: ledger.Faults{{At: 1, Text: "cut n1 | clients", Who: "n1, app-1, db"}}})
+	s := newTimeline(&ledger.Ledger{History: &ledger.History{}, Faults: ledger.Faults{{At: 1, Spec: faults.Fault{Action: faults.Pause}, Nodes: []string{"app-1", "db"}}}})
 	s.hit("app-1", 0, 9)
 	if s.hit("db", 0, 9); len(s.Entries) != 1 {
 		t.Errorf("got %v, want one entry", s.Entries)

@@ -51,7 +51,7 @@ func (e Event) Is(other Event) bool {
 	if e.At != other.At || e.Kind != other.Kind || e.ID != other.ID {
 		return false
 	} else if e.Injected != nil {
-		return other.Injected != nil && *e.Injected == *other.Injected && e.Step == other.Step
+		return other.Injected != nil && e.Injected.Is(*other.Injected) && e.Step == other.Step
 	}
 	return e.ID.Log != 0 || reflect.DeepEqual(e.Data, other.Data)
 }

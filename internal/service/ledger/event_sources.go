@@ -124,10 +124,7 @@ func (c Crash) Event() Event { return Event{At: c.At, Kind: Exited, Machine: c.M
 
 // As returns an event that shows the fault, or its effect on a machine. The machine may be "".
 func (e Fault) As(k Kind, machine string) Event {
-	shown := e
-	shown.Ended = 0
-	text, _ := shown.Shown()
-	return Event{At: e.Time(), Kind: k, Machine: machine, Fault: text, Injected: &e}
+	return Event{At: e.Time(), Kind: k, Machine: machine, Fault: e.Shown().String(), Injected: &e}
 }
 
 // ErrorOf returns the error of a series at a time.

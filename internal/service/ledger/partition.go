@@ -176,8 +176,7 @@ func (p *Partition) couldCommit(machine string, from, to time.Duration) bool {
 		case f.Time() > to || !p.LastsUntil(f, from) || f.Action() == faults.Slow:
 			return false
 		case f.Action() == faults.Refuse:
-			entry, _ := service.ParseEntry("0s " + f.Text)
-			return !f.Implied && entry.Class != service.EachCall && entry.Class != service.CallAnswer
+			return !f.Implied && f.Spec.Class != service.EachCall && f.Spec.Class != service.CallAnswer
 		}
 		return coordinator != "" && f.Names(coordinator) || f.Names(machine) && f.Action() != faults.Stop
 	})

@@ -136,11 +136,18 @@ func TestAFieldIsFoundByItsPath(t *testing.T) {
 
 func TestAFaultOfSeveralNodesIsOneLine(t *testing.T) {
 	var all Faults
-	all.Add(1, 0, "kill leader of t-0, controller for 1s", []string{"n1"})
-	all.Add(1, 0, "kill leader of t-0, controller for 1s", []string{"n2"})
-	all.Add(2, 0, "stop service 2 for 1s", []string{"app-2"})
-	if text, who := all[len(all)-1].Shown(); len(all) != 2 || all[0].Who != "n1, n2" || all[0].Action() != "kill" || text != "stop app-2 for 1s" || who != "" {
-		t.Errorf("%+v, %q, %q", all, text, who)
+	all.Add(1, 0, parseFault("kill leader of t-0, controller for 1s"), []string{"n1"})
+	all.Add(1, 0, parseFault("kill leader of t-0, controller for 1s"), []string{"n2"})
+	all.Add(2, 0, parseFault("stop service 2 for 1s"), []string{"app-2"})
+	if len(all) != 2 || all[0].WithNodes() != "kill leader of t-0, controller for 1s (n1, n2)" || all[1].WithNodes() != "stop app-2 for 1s" {
+		t.Errorf("%+v", all)
+	}
+}
+
+func TestAFaultConcernsOnlyTheNodesThatItHit(t *testing.T) {
+	f := Fault{Spec: parseFault("kill leader of invoices-1 before send of app-1 for 1s"), Nodes: []string{"n2"}}
+	if !f.Ends("n2") || f.Ends("app-1") || !f.Names("app-1") || f.Ends("invoices-1") || f.Names("invoices-1") {
+		t.Errorf("%v on n2 is taken for the end of an instance that only has the name of the partition, or the injection point", f)
 	}
 }
 

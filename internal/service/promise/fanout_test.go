@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/faults"
 	"trial/internal/wiretap"
 )
 
@@ -77,12 +78,12 @@ func TestARecordIsComparedWithItself(t *testing.T) {
 				return shop(cmp.Or(c.kind, AtLeastOnce), n, two, two, two, two, fifth, two)
 			}
 			b, first := run(1, c.got), shop(AtLeastOnce, 1, two, two)
-			var faults Faults
+			var all Faults
 			if c.kill > 0 {
-				faults.Add(clock.Instant(c.kill), 0, "kill app-1", nil)
+				all.Add(clock.Instant(c.kill), 0, faults.Fault{Action: faults.Kill, Left: []faults.Target{{Node: "app-1"}}}, []string{"app-1"})
 			}
 			b.Fanout = LearnFanout(first.Records, first.Effects)
-			b.Compared = b.CompareOutputs(w, faults, dependency{failed: c.outage}, func(reversed bool) Reference {
+			b.Compared = b.CompareOutputs(w, all, dependency{failed: c.outage}, func(reversed bool) Reference {
 				asked++
 				if reversed {
 					return run(3, cmp.Or(c.reversed, c.usual)).Reference(w)
@@ -102,8 +103,8 @@ func TestARecordIsComparedWithItself(t *testing.T) {
 
 func TestAnInterruptionProvesNothingIfOtherRecordsLackTheOutputToo(t *testing.T) {
 	w, all := &Witness{Tap: wiretap.New()}, shop(AtLeastOnce, 2, "paid pushed", "paid pushed", "paid pushed", "paid pushed")
-	b, faults := shop(AtLeastOnce, 1, "paid pushed", "paid", "paid pushed", "paid"), Faults{{At: clock.Instant(40*time.Second + 5*time.Millisecond), Text: "kill app-1"}}
-	b.Compared = b.CompareOutputs(w, faults, dependency{}, func(bool) Reference { return all.Reference(w) })
+	b, kills := shop(AtLeastOnce, 1, "paid pushed", "paid", "paid pushed", "paid"), Faults{{At: clock.Instant(40*time.Second + 5*time.Millisecond), Spec: parseFault("kill app-1 for 1s"), Nodes: []string{"app-1"}}}
+	b.Compared = b.CompareOutputs(w, kills, dependency{}, func(bool) Reference { return all.Reference(w) })
 	if b.Broken() || b.MissingOutputs("") == nil {
 		t.Errorf("want only a warning; the symptom is %q", b.symptom)
 	}

@@ -8,7 +8,6 @@ import (
 	"trial/faults"
 	"trial/internal/phrase"
 	"trial/internal/report/recording"
-	"trial/internal/service/ledger"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )
@@ -47,7 +46,7 @@ type compound struct {
 }
 
 func (t *compounds) add(c *compound, x FaultStep, format string, args ...any) {
-	x.Began, x.Fault, x.Text = c.At, ledger.TextOf(c.Fault), fmt.Sprintf(format, args...)
+	x.Began, x.Fault, x.Text = c.At, Fault{Spec: c.Fault}.String(), fmt.Sprintf(format, args...)
 	*t.steps = append(*t.steps, x)
 	if t.follow != nil {
 		t.follow(x)

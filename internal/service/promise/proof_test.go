@@ -36,7 +36,7 @@ func TestARetryThatAKillCutShortNeedsARerun(t *testing.T) {
 	s.fault("kill app-1 for 1s", time.Second)
 	unsure := s.broken(AtLeastOnce)
 	cites(t, unsure, "")
-	if kill := unsure.FirstLoss().Kill; !unsure.FirstLoss().NeedsRerun() || *kill != s.faults[0] {
+	if kill := unsure.FirstLoss().Kill; !unsure.FirstLoss().NeedsRerun() || !kill.Is(s.faults[0]) {
 		t.Errorf("the interruption is %v", kill)
 	}
 	s.w.Rerun = ledger.RerunLost

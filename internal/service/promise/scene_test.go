@@ -13,7 +13,9 @@ import (
 
 	"trial/checks"
 	"trial/clock"
+	"trial/faults"
 	"trial/internal/record"
+	"trial/internal/service"
 	"trial/internal/service/ledger"
 	"trial/internal/wire"
 	"trial/internal/wiretap"
@@ -178,9 +180,18 @@ func (s *scene) redis(machine, reply string, words ...string) {
 	}
 }
 
+func parseFault(line string) faults.Fault {
+	f, err := service.ParseEntry("0s " + line)
+	if err != nil {
+		panic(err)
+	}
+	return f
+}
+
 func (s *scene) fault(text string, lasts time.Duration) {
 	s.now += time.Second
-	s.faults.Add(clock.Instant(s.now), 0, text, nil)
+	f := parseFault(text)
+	s.faults.Add(clock.Instant(s.now), 0, f, xslices.Map(slices.Concat(f.Left, f.Right), faults.Target.String))
 	struck := run.Struck{At: clock.Instant(s.now)}
 	struck.Fault.For = clock.Duration(lasts)
 	s.w.AddFault(struck)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"time"
+	"trial/faults"
 
 	"trial/engine/kafka/view"
 	"trial/internal/phrase"
@@ -24,16 +25,14 @@ func (w *Witness) disturbed(faults Faults, from, to time.Duration) bool {
 }
 
 // spoiled reports whether a fault may have ended a delivery. A release is the decision of a service, unless it had to stop.
-func (w *Witness) spoiled(faults Faults, a ledger.ShareDelivery) bool {
+func (w *Witness) spoiled(all Faults, a ledger.ShareDelivery) bool {
 	if a.End.Cause != view.ShareReleased {
-		return a.Ended > 0 && w.disturbed(faults, a.At, a.Ended)
+		return a.Ended > 0 && w.disturbed(all, a.At, a.Ended)
 	}
-	return slices.ContainsFunc(faults, func(f Fault) bool {
-		return f.Own >= 0 && a.At-time.Second <= f.Time() && f.Time() <= a.Ended && stops.MatchString(f.Text) && f.Names(a.Machine)
+	return slices.ContainsFunc(all, func(f Fault) bool {
+		return f.Own >= 0 && a.At-time.Second <= f.Time() && f.Time() <= a.Ended && f.Action() == faults.Stop && f.Names(a.Machine)
 	})
 }
-
-var stops = ledger.WholeWord("stop")
 
 // letterTime is the time in which a leader writes a dead letter, with its retries.
 const letterTime = 2 * time.Minute

@@ -24,7 +24,7 @@ func started(t *testing.T) *scene {
 
 func suspects(t *testing.T, b *Failure, want ...string) {
 	t.Helper()
-	if got := xslices.Map(b.Suspects(), func(f Fault) string { return f.Text }); !slices.Equal(got, want) {
+	if got := xslices.Map(b.Suspects(), Fault.String); !slices.Equal(got, want) {
 		t.Errorf("the suspects are %q, want %q:\n%s", got, want, b.Text())
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"trial/faults"
 	"trial/faults/catalog"
 	"trial/internal/service"
-	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
@@ -173,7 +172,7 @@ func (j *Injector) Struck(s run.Struck) {
 // Follow adds a fault that has begun without a round, so that an Outage can watch it.
 func (j *Injector) Follow(s run.Struck) {
 	in := &Injection{Fault: s.Fault, Place: service.Place{Round: j.round}, Due: time.Duration(s.At), nodes: slices.Clone(s.Nodes), passed: true}
-	in.Hits.Add(s.At, 0, ledger.TextOf(s.Fault), s.Nodes)
+	in.Hits.Add(s.At, 0, s.Fault, s.Nodes)
 	j.Injections = append(j.Injections, in)
 }
 
@@ -209,7 +208,7 @@ func (j *Injector) hit(in *Injection, s run.Struck) {
 	if !counts {
 		return
 	}
-	in.Hits.Add(s.At, 0, ledger.TextOf(f), s.Nodes)
+	in.Hits.Add(s.At, 0, f, s.Nodes)
 	in.nodes = append(in.nodes, s.Nodes...)
 	in.open = f.Until.When != ""
 	if f.RefusesClient() {
@@ -256,7 +255,7 @@ func (j *Injector) whySkipped(s run.Struck) string {
 func (j *Injector) Causes(suspects promise.Faults) []service.Place {
 	found := xslices.Filter(j.Injections, func(in *Injection) bool {
 		return slices.ContainsFunc(in.Hits, func(hit promise.Fault) bool {
-			return slices.ContainsFunc(suspects, func(f promise.Fault) bool { return f.At == hit.At && f.Text == hit.Text })
+			return slices.ContainsFunc(suspects, hit.Is)
 		})
 	})
 	return xslices.Map(found, func(in *Injection) service.Place { return in.Place })

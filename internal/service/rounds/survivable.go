@@ -72,7 +72,7 @@ func (v victim) survivable(log FaultLog, at time.Duration) (under []string, unpr
 		if len(f.Left) == 0 { // a call of a Go test
 			f.Left = xslices.Map(f.nodes, func(node string) faults.Target { return faults.Target{Node: node} })
 		}
-		under = xslices.AppendNew(under, text.Fault(promise.Fault{Text: f.String()}))
+		under = xslices.AppendNew(under, text.Fault(promise.Fault{Spec: f.Fault}))
 	}
 	return under, len(log) == 0
 }

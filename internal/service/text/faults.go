@@ -89,30 +89,20 @@ var faultWords = map[faults.Action]string{
 	service.ShortTCPTimeouts: "TCP timeouts are shortened",
 }
 
-var (
-	threadInText = regexp.MustCompile(` \(thread (.*)\)`)
-	brokerName   = regexp.MustCompile(`^n\d+$`)
-)
+var brokerName = regexp.MustCompile(`^n\d+$`)
 
 // Fault describes a fault in English: "app-1 is killed just after a commit, and restarts 1s later" for "kill app-1 after commit for 1s".
 func Fault(e ledger.Fault) string {
 	if e.Words != "" {
 		return e.Words
 	}
-	ended, thread := time.Duration(e.Ended), ""
-	e.Ended = 0
-	text, nodes := e.Shown()
-	if m := threadInText.FindStringSubmatch(text); m != nil {
-		text, thread = strings.Replace(text, m[0], "", 1), " ("+m[1]+")"
+	e = e.Shown()
+	f, nodes, thread := service.ForCluster(e.Spec), strings.Join(e.Nodes, ", "), ""
+	if faultWords[f.Action] == "" {
+		return cmp.Or(map[faults.Action]string{"calm": "all faults end"}[f.Action], e.WithNodes())
 	}
-	f, err := service.ParseEntry("0s " + text)
-	if err != nil { // a fault that a Go test ends itself has no duration
-		f, err = service.ParseEntry("0s " + text + " for 1s")
-		f.For = 0
-	}
-	f = service.ForCluster(f)
-	if err != nil || faultWords[f.Action] == "" {
-		return cmp.Or(map[string]string{"calm": "all faults end"}[text], e.WithNodes())
+	if f.Thread != "" {
+		thread = " (" + f.Thread + ")"
 	}
 	who, link := targetWords(f.Left, nodes, "all brokers"), ""
 	others := "the brokers"
@@ -132,7 +122,7 @@ func Fault(e ledger.Fault) string {
 	if len(f.Left) > 1 || strings.HasPrefix(who, "all ") {
 		is, s = "are", ""
 	}
-	at, during, restart, delayed := timeWords(f, ended, s)
+	at, during, restart, delayed := timeWords(f, time.Duration(e.Ended), s)
 	topic := ""
 	if f.Topic != "" {
 		topic = " on " + f.Topic
@@ -186,7 +176,7 @@ func timeWords(f faults.Fault, ended time.Duration, s string) (at, during, resta
 	if delayed = "delayed by " + f.For.String(); f.Until.When != "" {
 		delayed = "held" + during
 	}
-	if f.Request.When == "" {
+	if f.Request.When == "" || f.Request.Missed {
 		return "", during, restart, delayed
 	}
 	at = " just " + string(f.Request.When) + " " + pointWords(f.Request)
@@ -248,5 +238,5 @@ func FaultSteps(all ledger.FaultSteps, f ledger.Fault) ledger.FaultSteps {
 	if steps := all.Of(f); len(steps) > 0 {
 		return steps
 	}
-	return ledger.FaultSteps{{Began: f.At, Fault: f.Text, At: f.At, Text: Fault(f)}}
+	return ledger.FaultSteps{{Began: f.At, Fault: f.String(), At: f.At, Text: Fault(f)}}
 }

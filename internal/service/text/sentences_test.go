@@ -58,7 +58,7 @@ func TestEachPlaceholderIsAField(t *testing.T) {
 
 func TestASentenceHasOnlyWhatItsProofHas(t *testing.T) {
 	commit := &causes.Entry{Kind: ledger.Committed, Machine: "app-{1}"}
-	kill := &causes.Entry{Event: ledger.Fault{Text: "kill app-1"}.As(ledger.FaultInjected, "app-1")}
+	kill := &causes.Entry{Event: ledger.Fault{Spec: parse(t, "kill app-1 for 1s")}.As(ledger.FaultInjected, "app-1")}
 	for want, proof := range map[string]causes.Proof{
 		"app-{1} committed before its work on the record was done, and was killed": {"release": commit, "end": kill},
 		"app-{1} committed before its work on the record was done":                 {"release": commit},

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/service"
 	"trial/internal/service/causes"
 	"trial/internal/service/ledger"
 	"trial/internal/xslices"
@@ -62,8 +61,7 @@ func (e Event) phase() int {
 		return delivery
 	case e.fault() == nil:
 		return reaction
-	}
-	if entry, err := service.ParseEntry("0s " + e.fault().Text); err == nil && entry.Request.When == faults.After {
+	case e.fault().Spec.Request.When == faults.After && !e.fault().Spec.Request.Missed:
 		return faultAfter
 	}
 	return fault
@@ -142,8 +140,8 @@ func (s *Story) Suspects() ledger.Faults {
 // Faults returns all faults that the story shows, in order.
 func (s *Story) Faults() (list ledger.Faults) {
 	for _, e := range s.Events {
-		if e.fault() != nil {
-			list = xslices.AppendNew(list, *e.fault())
+		if f := e.fault(); f != nil && !slices.ContainsFunc(list, f.Is) {
+			list = append(list, *f)
 		}
 	}
 	return list
@@ -178,7 +176,7 @@ type Remark struct {
 // AddNeeded adds a fault that a failure needs, unless the story has it or has no events.
 func (s *Story) AddNeeded(f ledger.Fault, steps ledger.FaultSteps) {
 	if len(s.Events) == 0 || slices.ContainsFunc(s.Events, func(e Event) bool {
-		return e.fault() != nil && e.fault().At == f.At && e.fault().Text == f.Text || e.At == f.Time() && (e.Kind == ledger.Workload || e.Kind == ledger.Varied)
+		return e.fault() != nil && e.fault().Is(f) || e.At == f.Time() && (e.Kind == ledger.Workload || e.Kind == ledger.Varied)
 	}) {
 		return
 	}

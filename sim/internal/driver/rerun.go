@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"trial/internal/service/ledger"
-	"trial/internal/service/promise"
 	"trial/sim/internal/testrun"
 )
 
@@ -17,7 +16,7 @@ func (r *Runner) Explained(a testrun.Attempt, o testrun.Outcome, again func(test
 	}
 	control := r.Repeat(a.Without(*kill), "")
 	switch {
-	case slices.ContainsFunc(control.Script.Story, func(f promise.Fault) bool { return f.At == kill.At && f.Text == kill.Text }): // another fault caused it
+	case slices.ContainsFunc(control.Script.Story, kill.Is): // another fault caused it
 	case control.Key() == "" && len(control.Met.Accepted)+len(control.Met.Surveyed) == 0:
 		a.Rerun = ledger.RerunProcessed
 	case control.Key() == o.Key():

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
-	"strings"
 
 	"trial/clock"
 	"trial/faults"
@@ -87,15 +86,13 @@ func spread(i int) (x float64) {
 // choices returns the faults that happened in a run, the most likely causes first.
 func (s *shrinker) choices(o *testrun.Outcome) (all []choice) {
 	rank := func(e promise.Fault) int {
-		what := e.Text
-		onService := strings.Contains(what, faults.Service+" ")
-		for _, z := range o.Script.Sizes {
-			name, ok := strings.CutPrefix(z.What, testrun.CopiesKey+" ")
-			onService = onService || ok && strings.Contains(what, name+"-")
-		}
+		onService := slices.ContainsFunc(slices.Concat(e.Spec.Left, e.Spec.Right), func(t faults.Target) bool {
+			hasCopies := func(z testrun.Size) bool { return z.What == testrun.CopiesKey+" "+promise.ServiceOf(t.Node) }
+			return t.Node == faults.Service || slices.ContainsFunc(o.Script.Sizes, hasCopies)
+		})
 		down := catalog.Of(e.Action()).Target == catalog.Process
 		switch {
-		case slices.ContainsFunc(o.Script.Suspects, func(f promise.Fault) bool { return f.Text == what }):
+		case slices.ContainsFunc(o.Script.Suspects, func(f promise.Fault) bool { return f.String() == e.String() }):
 			return 0
 		case onService && down:
 			return 1
@@ -108,7 +105,7 @@ func (s *shrinker) choices(o *testrun.Outcome) (all []choice) {
 		missed := f
 		missed.Request.Missed = true
 		texts := []string{f.String(), missed.String()}
-		if i := slices.IndexFunc(o.Script.Story, func(e promise.Fault) bool { return e.Own == 0 && slices.Contains(texts, e.Text) }); i >= 0 {
+		if i := slices.IndexFunc(o.Script.Story, func(e promise.Fault) bool { return e.Own == 0 && slices.Contains(texts, e.Spec.String()) }); i >= 0 {
 			all = append(all, choice{fault: f, rank: rank(o.Script.Story[i])})
 		}
 	}

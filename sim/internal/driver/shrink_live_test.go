@@ -21,9 +21,9 @@ func TestLikelyFaultsAreTriedFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := &testrun.Outcome{}
-	o.Script.Suspects.Add(p.Faults[3].At, 0, p.Faults[3].String(), nil)
+	o.Script.Suspects.Add(p.Faults[3].At, 0, p.Faults[3], nil)
 	for _, f := range p.Faults {
-		o.Script.Story.Add(f.At, 0, f.String(), nil)
+		o.Script.Story.Add(f.At, 0, f, nil)
 	}
 	s := &shrinker{best: testrun.Attempt{Plan: p}}
 	var got []string

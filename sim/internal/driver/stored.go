@@ -106,7 +106,7 @@ func (run *Ran) Missed() string {
 	}
 	if len(in.Plan.Faults) <= testrun.FewFaults { // a longer list isn't minimal, and some of its faults may never have struck
 		for _, f := range in.Plan.Faults {
-			if i := slices.IndexFunc(struck, func(s promise.Fault) bool { return s.Text == f.String() }); i >= 0 {
+			if i := slices.IndexFunc(struck, func(s promise.Fault) bool { return s.Spec.String() == f.String() }); i >= 0 {
 				struck = slices.Delete(struck, i, i+1)
 			} else {
 				why = fmt.Sprintf("its fault %q no longer strikes", f)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"trial/clock"
+	"trial/faults"
 	"trial/internal/service/goprogram"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
@@ -18,6 +19,7 @@ type Note struct {
 	Text      string             `json:",omitempty"`
 	Key       string             `json:",omitempty"` // of a failure
 	Own       int                `json:",omitempty"` // as in promise.Fault
+	Spec      *faults.Fault      `json:",omitempty"`
 	Nodes     []string           `json:",omitempty"`
 	Fault     FaultKind          `json:",omitzero"`
 	Step      *promise.FaultStep `json:",omitempty"`
@@ -70,7 +72,7 @@ func (j *Journal) Apply(n Note) {
 		j.Script.Count++
 	case NoteFault:
 		known := len(j.Script.Story)
-		j.Script.Story.Add(n.At, n.Own, n.Text, n.Nodes)
+		j.Script.Story.Add(n.At, n.Own, *n.Spec, n.Nodes)
 		if n.Own >= 0 && len(j.Script.Story) > known {
 			j.Script.Tally = append(j.Script.Tally, n.Fault)
 		}
@@ -80,7 +82,7 @@ func (j *Journal) Apply(n Note) {
 		j.Script.Repeated = append(j.Script.Repeated, n.Faults...)
 	case NoteSuspect:
 		if !j.HasOwnFailure() {
-			j.Script.Suspects = append(j.Script.Suspects, promise.Fault{At: n.At, Text: n.Text})
+			j.Script.Suspects = append(j.Script.Suspects, promise.Fault{At: n.At, Spec: *n.Spec})
 		}
 	case NoteInstance:
 		if j.Script.Instances == nil {

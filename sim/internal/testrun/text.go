@@ -114,7 +114,7 @@ func (o *Outcome) FaultsExcept(before, used int, shown promise.Faults) string {
 		head += fmt.Sprintf(" (shrunk from %d in %s)", before, phrase.Count(used, "run"))
 	}
 	others := xslices.Filter(o.Script.Story, func(f promise.Fault) bool {
-		return !slices.ContainsFunc(shown, func(s promise.Fault) bool { return s.At == f.At && s.Text == f.Text })
+		return !slices.ContainsFunc(shown, f.Is)
 	})
 	left := xslices.Count(others, func(f promise.Fault) bool { return f.Own >= 0 })
 	switch isLong := n > FewFaults && !(o.Live && testing.Verbose()); {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/faults"
 	"trial/internal/program"
 	"trial/internal/report/explain"
 	"trial/internal/report/why"
@@ -30,7 +31,7 @@ func TestAPrintedTimeStandsForTheEndOfItsMillisecond(t *testing.T) {
 
 func TestTheEventsAtATurnAreItsFaultsOrTheLastOnesBefore(t *testing.T) {
 	o := &world.Outcome{Output: []program.Line{{At: 3 * time.Second, Machine: "app-1", Stream: 1, Text: "late"}}, Ruling: ruling.Ruling{Failure: &ruling.Failure{}}}
-	o.Faults.Add(clock.Instant(2*clock.Second), 0, "kill app-1", nil)
+	o.Faults.Add(clock.Instant(2*clock.Second), 0, faults.Fault{Action: faults.Kill, Left: []faults.Target{{Node: "app-1"}}}, []string{"app-1"})
 	between := func(from, to clock.Duration) string {
 		var turn why.Turn
 		turn.Before.At, turn.After.At = clock.Instant(from), clock.Instant(to)

@@ -63,7 +63,7 @@ func (c *Checker) awaitProcesses(since time.Duration) []verdict.Shortfall {
 	stuck := c.ops[xslices.LastIndex(c.ops, func(o *operation) bool { return !slices.Contains(working, o.client) })]
 	return []verdict.Shortfall{{Code: "client-stopped-succeeding", Subject: "progress of all client processes", Text: fmt.Sprintf(
 		"%v stopped succeeding: only %d of %d client processes had a successful operation within %v after the faults (first: '%s'). "+
-			"Check that its instance recovers, and that the client reconnects", stuck.client, len(working), before, c.recoveryLimit(), first.Text)}}
+			"Check that its instance recovers, and that the client reconnects", stuck.client, len(working), before, c.recoveryLimit(), first.String())}}
 }
 
 // concurrency returns the largest number of processes that were, at one time, between their first and their last success.

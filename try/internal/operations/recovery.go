@@ -111,7 +111,7 @@ func (c *Checker) awaitClasses() (gaps []verdict.Shortfall) {
 			subject, what = subject+" on all keys", fmt.Sprintf("%s on %.80s", what, l.key)
 		}
 		gaps = append(gaps, verdict.Shortfall{Code: "client-stopped-succeeding", Subject: "progress of " + subject, Text: fmt.Sprintf(
-			"%s stopped succeeding: all %d tries failed in the %v after the faults (first: '%s')", what, l.tries, (c.w.Now() - since).Round(time.Second), first.Text)})
+			"%s stopped succeeding: all %d tries failed in the %v after the faults (first: '%s')", what, l.tries, (c.w.Now() - since).Round(time.Second), first.String())})
 	}
 	return gaps
 }

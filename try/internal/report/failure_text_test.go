@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/faults"
 	"trial/internal/service"
 	"trial/internal/service/causes"
 	"trial/internal/service/promise"
@@ -19,7 +20,7 @@ func TestAFailureBeginsWithItsCauseAlsoAfterJSON(t *testing.T) {
 	f.Add(promise.Event{At: time.Second, Text: "load sent a"})
 	made := sketch(t, "")
 	made.ShrinkRuns = 3
-	rep, _ := concluded(t, made, ended(world.Outcome{Faults: promise.Faults{{Text: "kill n1"}}, Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: f}}}))
+	rep, _ := concluded(t, made, ended(world.Outcome{Faults: promise.Faults{{Spec: faults.Fault{Action: faults.Kill, Left: []faults.Target{{Node: "n1"}}}}}, Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: f}}}))
 	rep.InCode = []Finding{{Text: "the setting"}, {Text: "by chance", Aside: true}}
 	want := "FAIL: a is lost\ncause:    " + f.Reason + "\nfix:      begin earlier\ncode:     the setting\n"
 	if short, full := rep.Text(), rep.text(true); !strings.HasPrefix(short, want) || strings.Contains(short, "by chance") || !strings.Contains(full, "by chance") {

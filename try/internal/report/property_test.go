@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/clock"
+	"trial/faults"
 	"trial/internal/service"
 	"trial/internal/service/coverage"
 	"trial/internal/service/promise"
@@ -87,7 +88,7 @@ func (g *generator) round(seen *checker.Run, flow *sequence.Guarantee) (v ruling
 	}
 	if crashed {
 		seen.LastRoundWith[service.Crashes] = seen.Round()
-		seen.Faults.Add(clock.Instant(tick()), 0, "kill app-1 for 1s", []string{"app-1"})
+		seen.Faults.Add(clock.Instant(tick()), 0, faults.Fault{Action: faults.Kill, Left: []faults.Target{{Node: "app-1"}}, For: clock.Second}, []string{"app-1"})
 	}
 	for i, p := range g.spec.Promises {
 		own, is := seen.Flow(p, "", flow.Base.Records, flow.Base.Effects), &g.truths[i]

@@ -216,7 +216,7 @@ func TestEachFaultHappensOrHasAReason(t *testing.T) {
 	t.Parallel()
 	r := stand{load: spec.Load{Rate: 1}, faults: "1s kill app-1 for 3s; 2s kill app-1, app-2 for 1s; 5s pause app-2 for 3s; 6s pause app-2 for 1s; 25s kill n1 for 1s / " +
 		"1s kill app-1 after commit for 1s; 1s stall app-2 for 1s; after 2 acks of orders-0: cut n1 | n2 for 1s; 1s late end-txn from clients for 1s"}.run(t)
-	happened := xslices.Map(r.w.Faults(), func(f promise.Fault) string { return f.Text })
+	happened := xslices.Map(r.w.Faults(), promise.Fault.String)
 	if want := []string{"kill app-1 for 3s", "kill app-1, app-2 for 1s", "pause app-2 for 3s", "kill n1 for 1s", "cut n1 | n2 for 1s", "kill app-1 for 1s"}; !slices.Equal(happened, want) {
 		t.Errorf("%q, want %q", happened, want)
 	}

@@ -12,7 +12,6 @@ import (
 	"trial/faults"
 	"trial/internal/program"
 	"trial/internal/service"
-	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
 	"trial/internal/verdict"
@@ -100,7 +99,7 @@ func (w *World) Invalid(err error) {
 }
 
 func (w *World) faultEnded(hit promise.Fault) {
-	if f := xslices.Find(w.outcome.Faults, func(f *promise.Fault) bool { return f.At == hit.At && f.Text == hit.Text }); f != nil {
+	if f := xslices.Find(w.outcome.Faults, func(f *promise.Fault) bool { return f.Is(hit) }); f != nil {
 		f.Ended = hit.Ended
 	}
 }
@@ -111,7 +110,7 @@ func (w *World) Faults() promise.Faults { return w.outcome.Faults }
 // AddFault notes a fault that has hit some nodes.
 func (w *World) AddFault(f faults.Fault, nodes []string) {
 	w.Programs.Stir()
-	w.outcome.Faults.Add(f.At, 0, ledger.TextOf(f), nodes)
+	w.outcome.Faults.Add(f.At, 0, f, nodes)
 	w.faultLog.Add(time.Duration(f.At), f, nodes)
 	w.classify(f, cmp.Or(nodes...))
 }
@@ -126,9 +125,9 @@ func (w *World) classify(f faults.Fault, node string) {
 func (w *World) overdue(m *program.Machine, grace time.Duration) (runsOn bool) {
 	runsOn = w.noteOverdue(m, grace)
 	s := m.Service
-	text := fmt.Sprintf("%s %s, because it did not exit within its grace period of %v", faults.Kill, m.Name(), grace)
+	kill := faults.Fault{Action: faults.Kill, Detail: fmt.Sprintf("%s, because it did not exit within its grace period of %v", m.Name(), grace)}
 	words := fmt.Sprintf("%s is killed, because it did not exit within its grace period of %v", m.Name(), grace)
-	w.outcome.Faults = append(w.outcome.Faults, promise.Fault{At: clock.Instant(w.Now()), Text: text, Words: words, Implied: true})
+	w.outcome.Faults = append(w.outcome.Faults, promise.Fault{At: clock.Instant(w.Now()), Spec: kill, Nodes: []string{m.Name()}, Words: words, Implied: true})
 	w.note(verdict.Detailf("grace-period-exceeded", "%s took over %v to stop after %s, so Trial killed it", s.Name, grace, s.StopSignal.Name))
 	w.classify(faults.Fault{Action: faults.Kill}, m.Name())
 	return runsOn
@@ -136,11 +135,13 @@ func (w *World) overdue(m *program.Machine, grace time.Duration) (runsOn bool) {
 
 // refused tells the stories which machine a refusal has hit, because the fault names only the server.
 func (w *World) refused(x program.Refused) {
-	text := fmt.Sprintf("%s %q of %s at %s with %s", faults.Refuse, w.Spec.Hide(x.Request), x.Client, x.Server, x.Error)
+	text := fmt.Sprintf("%q of %s at %s with %s", w.Spec.Hide(x.Request), x.Client, x.Server, x.Error)
 	words := fmt.Sprintf("%s answers %s's request %q with the error %s", x.Server, x.Client, w.Spec.Hide(x.Request), x.Error)
 	if x.Fault.Class == service.CallAnswer {
 		text, words = text+", after it took effect", words+", after it took effect"
 	}
 	w.Refused = append(w.Refused, x)
-	w.outcome.Faults = append(w.outcome.Faults, promise.Fault{At: w.Stage.Now(), Text: text, Words: words, Implied: true})
+	w.outcome.Faults = append(w.outcome.Faults, promise.Fault{
+		At: w.Stage.Now(), Spec: faults.Fault{Action: faults.Refuse, Detail: text}, Nodes: []string{x.Client, x.Server}, Words: words, Implied: true,
+	})
 }

@@ -18,7 +18,7 @@ func TestFaultsThatHaveNotHappenedAsWrittenAreListed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w, hit := &World{Config: Config{Spec: &spec.Spec{Schedule: given}, Seed: 7}}, promise.Faults{{Text: "kill"}}
+	w, hit := &World{Config: Config{Spec: &spec.Spec{Schedule: given}, Seed: 7}}, promise.Faults{{}}
 	w.Injector.Injections = []*rounds.Injection{
 		{Fault: given[0][0], Place: service.Place{Round: 1}, Hits: hit},
 		{Fault: given[0][1], Place: service.Place{Round: 1}, Why: []string{"it is down"}},
