@@ -12,10 +12,11 @@ import (
 	"trial/sim/cluster/run"
 	"trial/sim/internal/aiming"
 	"trial/sim/internal/testconfig"
+	"trial/sim/internal/testrun"
 )
 
 // aims returns those of a run that has ended.
-func (c *Cluster) aims() (list []aiming.Aim) {
+func (c *stepper) aims() (list []aiming.Aim) {
 	if c.steps == nil {
 		return nil
 	}
@@ -34,11 +35,11 @@ func (c *Cluster) aims() (list []aiming.Aim) {
 	return slices.Concat(list, c.handovers(), c.partitions())
 }
 
-func (c *Cluster) mayStrikeAt(at clock.Instant) bool {
+func (c *stepper) mayStrikeAt(at clock.Instant) bool {
 	return !c.cfg.FixedPhase || time.Duration(at) < c.cfg.FaultsFor
 }
 
-func (c *Cluster) beyondSession(machine string) clock.Duration {
+func (c *stepper) beyondSession(machine string) clock.Duration {
 	return service.BeyondSession(service.Timeouts{SessionMs: c.saw.Tap.UseOf(machine).Session.Milliseconds()})
 }
 
@@ -47,7 +48,7 @@ const longPartition = 75 * clock.Second
 
 // partitions cut each broker off from the others for so long that clients move on to its successor, while it still answers as a
 // leader and coordinator. Either all clients reach both sides, or one instance stays with that broker and the others leave it.
-func (c *Cluster) partitions() (list []aiming.Aim) {
+func (c *stepper) partitions() (list []aiming.Aim) {
 	var sends []clock.Instant
 	for _, p := range c.producers {
 		for _, share := range []int{32, 16, 8, 4} {
@@ -79,4 +80,33 @@ func (c *Cluster) partitions() (list []aiming.Aim) {
 		}))
 	}
 	return list
+}
+
+// watchSteps records the injection points that the services reach, if the attempt asks for that.
+func (c *stepper) watchSteps(a testrun.Attempt) {
+	if !a.RecordsSteps {
+		return
+	}
+	c.steps = aiming.NewSteps(len(a.Plan.Faults) == 0, len(a.Plan.Faults) > testrun.FewFaults)
+	run.WatchMoments(c.stage, func(machine string, moment faults.RequestFault) { c.noteMoment(c.replicas[machine], moment) })
+	c.stage.OnFault(func(f run.Struck) {
+		if f.Skipped == "" && !f.Ended {
+			instances := xslices.Filter(f.Nodes, func(node string) bool { return c.replicas[node] != nil })
+			c.steps.Strike(f, xslices.Map(instances, func(node string) *aiming.Trail { return &c.replicas[node].trail }))
+		}
+	})
+}
+
+// noteStep records that a service is about to take a step.
+func (c *Cluster) noteStep() {
+	if t := c.thread; t != nil && c.attempt.RecordsSteps {
+		t.replica.trail.Step()
+	}
+}
+
+// noteMoment records that an instance is at an injection point.
+func (c *stepper) noteMoment(r *replica, moment faults.RequestFault) {
+	if c.steps != nil && !c.clientFaults.stopped {
+		c.steps.Reach(&r.trail, r.name, moment, c.clientFaults.origin, c.now())
+	}
 }

@@ -18,15 +18,17 @@ import (
 // commitLine implements sequence.Run.CommitLine. The real client of a LiveCluster.Service commits on a goroutine of its own, so
 // that has no line.
 func (c *Cluster) commitLine(machine string, by time.Duration) string {
-	for _, s := range c.hosted() {
-		if p, ok := s.(goprogram.Holder); ok && slices.Contains(s.Machines(), machine) {
-			return goprogram.LastCommit(p, machine, by)
-		}
-	}
-	for _, x := range slices.Backward(c.commits) {
-		if x.machine == machine && x.at <= by {
-			frame, _ := runtime.CallersFrames(x.caller[:]).Next()
-			return fmt.Sprint(filepath.Base(frame.File), ":", frame.Line)
+	for _, s := range xslices.Filter(c.hosted(), func(s hosted) bool { return slices.Contains(s.Machines(), machine) }) {
+		switch s := s.(type) {
+		case goprogram.Holder:
+			return goprogram.LastCommit(s, machine, by)
+		case *simulatedService:
+			for _, x := range slices.Backward(s.commits) {
+				if x.machine == machine && x.at <= by {
+					frame, _ := runtime.CallersFrames(x.caller[:]).Next()
+					return fmt.Sprint(filepath.Base(frame.File), ":", frame.Line)
+				}
+			}
 		}
 	}
 	return ""
@@ -43,7 +45,8 @@ func (c *Cluster) noteCommit() {
 	if c.thread != nil {
 		x := commitCall{machine: c.thread.replica.name, at: c.Now()}
 		runtime.Callers(3, x.caller[:])
-		c.commits = append(c.commits, x)
+		s := c.thread.replica.service
+		s.commits = append(s.commits, x)
 	}
 }
 

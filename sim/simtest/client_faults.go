@@ -15,11 +15,12 @@ import (
 // clientFaults are the faults of "service K" in a plan of Run. Their times count from the start of the first service, and they
 // wait for their moments until Calm, or the end of Config.FaultsFor. So they hit the work of a service, however short or late that is.
 type clientFaults struct {
-	list   faults.Schedule
-	begun  bool
-	calmed bool
-	waits  []clock.Duration // that scheduleClientFaults has added
-	origin clock.Instant    // the start of the first service
+	list    faults.Schedule
+	begun   bool
+	calmed  bool             // Calm has been called
+	stopped bool             // it has ended the faults
+	waits   []clock.Duration // that scheduleClientFaults has added
+	origin  clock.Instant    // the start of the first service
 
 	// Also for Live.
 	scheduled clock.Instant // the start of the latest fault phase that has them
@@ -83,7 +84,7 @@ const (
 func (c *Cluster) awaitClientFaults() {
 	x := &c.clientFaults
 	leave := c.own()
-	waits := x.begun && !x.calmed && (len(x.list) > 0 || c.steps != nil && c.steps.IsCalm)
+	waits := x.begun && !x.calmed && (len(x.list) > 0 || c.attempt.RecordsSteps && len(c.attempt.Plan.Faults) == 0)
 	x.calmed = true
 	leave()
 	for from := c.Now(); waits; c.judge(c.runFor(time.Second)) {

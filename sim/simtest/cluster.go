@@ -1,7 +1,6 @@
 package simtest
 
 import (
-	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -12,11 +11,9 @@ import (
 	"trial/clock"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
-	"trial/internal/verdict"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
-	"trial/sim/internal/aiming"
 	"trial/sim/internal/sharedmem"
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/testrun"
@@ -29,11 +26,16 @@ import (
 // Cluster implements the testing.T methods that assertion libraries need, so require.Equal(c, want, got) works. Unlike
 // failures reported to the testing.T, these can be added to the baseline.
 type Cluster struct {
+	scheduler
+	live   *live                 // the scheduler of Live, for the checks that only real clients get; nil in Run
+	thread *thread               // the service of Run that has its turn, or nil
+	scope  atomic.Pointer[scope] // of the test function of Run
+	over   atomic.Bool           // see failIfOver
+
 	test       *testrun.Test
 	cfg        testconfig.Config // of the test, with the limits of this run
 	attempt    testrun.Attempt
 	stage      *cluster.Stage
-	live       *live // nil in a run of Run
 	rng        *rand.Rand
 	admin      *scripted.Admin
 	producers  []*Producer
@@ -47,7 +49,6 @@ type Cluster struct {
 
 	saw       *promise.Witness
 	situation *situation       // nil in other runs
-	sudden    situation        // has only the sudden kills
 	allowed   time.Duration    // the longest deadline that the test has checked
 	ordered   bool             // it has checked the order of keys
 	calmed    time.Duration    // when Calm has returned last
@@ -63,34 +64,17 @@ type Cluster struct {
 	db    database
 	probe *sharedmem.Probe // nil unless the run examines shared memory
 
-	// Only for Live.
-	noDeadline    bool // see service.Round.LiftsDeadline
-	given         givenFaults
-	onLinux       bool            // service.ShortTCPTimeouts would change the TCP timeouts of this run
-	faultLog      rounds.FaultLog // guarded by mu
-	watchesOutage atomic.Bool
-	outages       []rounds.Ended // under the faults that have stayed
-
-	// Only for Run.
-	scope         atomic.Pointer[scope] // of the test function
-	clock         *runClock             // nil if package time stays real
-	over          atomic.Bool           // see failIfOver
-	realClock     atomic.Pointer[verdict.Shortfall]
-	threads       []*thread
-	thread        *thread // that has its turn; nil if the test function or the simulation has
-	halted        bool    // no thread continues
-	stepping      bool    // the simulation runs
-	clientFaults  clientFaults
-	replicas      map[string]*replica
-	commits       []commitCall
-	steps         *aiming.Steps // nil unless the run records them
-	stoppedFaults bool          // Calm has done so
+	noDeadline   bool // see service.Round.LiftsDeadline
+	onLinux      bool // service.ShortTCPTimeouts would change the TCP timeouts of this run
+	openEnded    bool // since Calm, a fault has had no known end, as that of Kill
+	clientFaults clientFaults
 
 	mu   sync.Mutex // guards the fields below
 	log  testrun.Journal
 	seen testrun.Seen
 	sink func(testrun.Note)
 
+	faultLog  rounds.FaultLog
 	disturbed time.Duration // see disturb; 0 before
 	changed   time.Duration // the latest such call
 	services  []hosted
@@ -116,88 +100,6 @@ func (c *Cluster) Rand() *rand.Rand { return c.rng }
 
 // Now returns the virtual time since the start of the simulation.
 func (c *Cluster) Now() time.Duration { return time.Duration(c.now()) }
-
-func (c *Cluster) now() clock.Instant {
-	if c.live != nil {
-		return clock.Instant(c.live.b.Now())
-	}
-	return c.stage.Now()
-}
-
-// own gives the simulation to the calling goroutine, until it calls the result. In between it must not
-// wait. Every exported method that uses the simulation begins with it.
-func (c *Cluster) own() (leave func()) {
-	c.checkGoroutine()
-	if c.thread != nil {
-		c.thread.endIfDead()
-	}
-	if c.live == nil {
-		return func() {}
-	}
-	leave, err := c.live.enter()
-	c.judge(err)
-	return leave
-}
-
-// runFor lets virtual time pass. The error says why the run has ended.
-func (c *Cluster) runFor(d time.Duration) error {
-	if c.live != nil {
-		return c.live.sleep(d)
-	}
-	if c.thread != nil {
-		c.thread.sleep(d)
-		return nil
-	}
-	return c.step(func() (err error) {
-		const piece = 5 * time.Second // a service or a loop may end the run
-		for ; d > piece && err == nil && !c.halted; d -= piece {
-			err = c.stage.RunFor(clock.Duration(piece))
-		}
-		return cmp.Or(err, c.stage.RunFor(clock.Duration(min(d, piece))))
-	})
-}
-
-// step runs the simulation for the function of Run.
-func (c *Cluster) step(advance func() error) error {
-	if c.stepping {
-		c.fatal(c.where(), "a client callback or a service's condition must not block, because it runs inside a simulation event")
-	}
-	c.stepping = true
-	err := advance()
-	c.stepping = false
-	c.clock.fireTimers()
-	return cmp.Or(c.ended(), err)
-}
-
-// until lets virtual time pass until a condition is true. It returns a run.LimitError after the limit.
-func (c *Cluster) until(what string, limit time.Duration, cond func() bool) error {
-	if c.live != nil {
-		return c.live.until(what, limit, cond)
-	}
-	if c.thread != nil {
-		return c.thread.until(what, limit, recheck, cond)
-	}
-	return c.step(func() error {
-		return c.stage.Await(what, clock.Duration(limit), func() bool {
-			c.stepping = false // between two events the condition may poll
-			c.clock.fireTimers()
-			met := c.halted || cond()
-			c.stepping = true
-			return met
-		})
-	})
-}
-
-// ended returns why the run has ended early, or nil.
-func (c *Cluster) ended() error {
-	if c.live != nil {
-		return c.live.b.Err()
-	}
-	if c.halted {
-		return errHalted
-	}
-	return c.stage.Err()
-}
 
 // RunFor advances the virtual time.
 func (c *Cluster) RunFor(d time.Duration) {

@@ -51,7 +51,7 @@ func (k *consumer) Poll(timeout time.Duration) []Record {
 	}
 	if len(p.Records) == 0 {
 		c.thread.atPoll()
-	} else if t := c.thread; t != nil && c.steps != nil && k.g.Group() != "" {
+	} else if t := c.thread; t != nil && c.attempt.RecordsSteps && k.g.Group() != "" {
 		t.replica.service.polls = append(t.replica.service.polls, c.now())
 	}
 	if broken && k.fatalErr() != nil && c.thread != nil {

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"trial/faults"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
 	"trial/internal/service/sequence"
@@ -56,18 +55,7 @@ func (c *Cluster) Effects(name string) *Effects {
 
 // Add records one side effect. id identifies the record that caused it: the record's value, or whatever [Records.By]
 // selects. In Live, any goroutine may call Add. In Run, a fault may hit the service just before or after the effect.
-func (e *Effects) Add(id string) {
-	switch t := e.c.thread; {
-	case e.c.live != nil:
-		e.addLive(id)
-	case t != nil:
-		t.atEffect(faults.Before)
-		e.add(id, t.replica.name)
-		t.atEffect(faults.After)
-	default:
-		e.add(id, "")
-	}
-}
+func (e *Effects) Add(id string) { e.c.addEffect(e, id) }
 
 func (e *Effects) add(id, machine string) {
 	e.mu.Lock()
@@ -156,8 +144,10 @@ func (e *Effects) verify(p promise.Kind, records Records, within time.Duration) 
 			deadline = max(deadline, r.At+within)
 		}
 		c.judge(e.await(of, p, within, deadline))
-	} else if c.awaitSituation(); len(of) > 0 {
-		c.judge(c.exposed(func() error { return e.await(of, p, within, 0) }))
+	} else if c.awaitSituation(); len(of) > 0 && c.live != nil {
+		c.judge(c.live.exposed(func() error { return e.await(of, p, within, 0) }))
+	} else if len(of) > 0 {
+		c.judge(e.await(of, p, within, 0))
 	}
 	e.keepReference(of)
 	e.report(p, of, within, deadline)
@@ -217,14 +207,16 @@ func (e *Effects) report(p promise.Kind, of promise.Records, within, deadline ti
 	excused, note := b.Excused()
 	c.bookPromise(b.Check, excused)
 	c.measureStandstill(b.Check)
-	c.noteWindows(b)
 	c.noteOutputs(b)
 	c.warn(g.Run.StaleCommits())
-	c.measurePace(b.Check)
 	if note != "" {
 		c.line("%s: %s", b.Title, note)
 	}
-	c.reviewOutage(b.Check)
+	if c.live != nil {
+		c.live.noteWindows(b)
+		c.live.measurePace(b.Check)
+		c.live.reviewOutage(b.Check)
+	}
 }
 
 func (c *Cluster) reportViolation(title string, found *promise.Failure) {

@@ -17,14 +17,13 @@ type deadEffect struct {
 	ended time.Duration
 }
 
-func (e *Effects) addLive(id string) {
-	b := e.c.live.b
-	x := promise.Effect{ID: id, At: e.c.Now(), Machine: b.Caller()}
-	e.c.probe.AtEffect(x)
-	e.c.probe.Reach(e.name, id)
+func (c *live) addEffect(e *Effects, id string) {
+	x := promise.Effect{ID: id, At: c.Now(), Machine: c.b.Caller()}
+	c.probe.AtEffect(x)
+	c.probe.Reach(e.name, id)
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if ended := b.CallerEnded(); ended > 0 {
+	if ended := c.b.CallerEnded(); ended > 0 {
 		if e.dead == nil {
 			e.dead = map[int]deadEffect{}
 		}

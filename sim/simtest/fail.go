@@ -96,11 +96,7 @@ func (c *Cluster) misusedAt(where, text string) {
 func (c *Cluster) stop() {
 	c.failIfOver(c.where() + ": this call needs a running cluster")
 	c.exit.stopped.Store(true)
-	if c.live != nil {
-		c.live.stop()
-	} else if c.thread != nil && c.thread.scope.Load().isMain() {
-		c.halted = true
-	}
+	c.halt()
 	runtime.Goexit()
 }
 

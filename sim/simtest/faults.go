@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -22,7 +23,7 @@ import (
 func (c *Cluster) tell(at clock.Instant, own int, written faults.Fault, nodes []string, f faults.Fault) {
 	c.note(testrun.Note{Kind: testrun.NoteFault, At: at, Own: own, Spec: &written, Nodes: nodes, Fault: c.kindOf(f, nodes)})
 	if c.live != nil && (f.Action == faults.Power || f.Action == faults.Lose) {
-		c.notePowerFailure(nodes)
+		c.live.notePowerFailure(nodes)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -47,11 +48,9 @@ func (c *Cluster) struck(f run.Struck) {
 	c.noteInstances(f)
 	if f.Skipped == "" && !f.Ended {
 		c.noteKill(f)
-		c.noteStrike(f)
 		c.tell(f.At, c.injecting, c.clientFaults.occurred(f.Fault), f.Nodes, f.Fault)
 		c.saw.FollowSteps(func(x promise.FaultStep) { c.note(testrun.Note{Kind: testrun.NoteStep, Step: &x}) })
 		c.db.disconnect(f)
-		c.followGiven(f)
 		c.noteTimeouts(f.Fault)
 	}
 	waited := waits(f.Fault)
@@ -183,7 +182,7 @@ func (c *Cluster) Cut(a, b string) bool {
 	return c.strike(line, func() error {
 		err := c.stage.Cut(a, b)
 		if err == nil {
-			c.byHand()
+			c.openEnded = true
 			c.tell(at, c.injecting, faults.Fault{Action: faults.Cut, Left: targets(a), Right: targets(b)}, nodes, faults.Fault{Action: faults.Cut})
 		}
 		return err
@@ -218,10 +217,14 @@ func (c *Cluster) Calm() {
 	c.call("Calm")
 	c.outsideServices("Calm")
 	c.awaitSituation()
-	c.awaitGivenOutage()
+	if c.live != nil {
+		c.live.awaitGivenOutage()
+	}
 	c.awaitClientFaults()
 	c.judge(c.inject(0, func() error {
-		c.given, c.stoppedFaults = givenFaults{}, true
+		if c.openEnded, c.clientFaults.stopped = false, true; c.live != nil {
+			c.live.given = givenFaults{}
+		}
 		run.RestartStopping(c.stage)
 		return c.stage.Calm()
 	}))
@@ -234,7 +237,7 @@ func (c *Cluster) Calm() {
 	c.mu.Unlock()
 	c.saw.Calmed(c.calmed)
 	if c.live != nil {
-		c.sudden.Shield(true)
+		c.live.sudden.Shield(true)
 	}
 }
 
@@ -244,7 +247,7 @@ func (c *Cluster) strikeNow(action faults.Action, target string, do func(string)
 	return c.strike(line, func() error {
 		err := do(target)
 		if err == nil {
-			c.byHand()
+			c.openEnded = true
 			c.tell(at, c.injecting, faults.Fault{Action: action, Left: targets(target)}, nodes, faults.Fault{Action: action})
 		}
 		return err
@@ -271,26 +274,14 @@ func (c *Cluster) strike(line string, do func() error) bool {
 	return took
 }
 
-// inject changes the simulation. n is the number of the fault of the function, or 0. In a run of Live the
-// driver does it, because a fault can kill the goroutine that injects it.
+// inject changes the simulation, which may kill the caller. n is the number of the fault of the function, or 0.
 func (c *Cluster) inject(n int, do func() error) (err error) {
-	f := func() {
+	gone := c.outside(func() {
 		c.injecting = n
 		err = do()
 		c.injecting = 0
-	}
-	if c.thread != nil {
-		c.thread.outside(f)
-		return err
-	}
-	if c.live == nil {
-		f()
-		return err
-	}
-	if gone := c.live.b.Do(func(*run.Stage) { f() }); gone != nil {
-		return gone
-	}
-	return err
+	})
+	return cmp.Or(gone, err)
 }
 
 // undo ends a fault that the function injected.
@@ -298,7 +289,7 @@ func (c *Cluster) undo(line, target string, do func(string) error) bool {
 	c.call("%s", line)
 	at, nodes := c.now(), c.find(target)
 	err := c.inject(0, func() error {
-		c.byHand()
+		c.openEnded = true
 		return do(target)
 	})
 	if err == nil {

@@ -81,7 +81,7 @@ func (w *workload) addSend(now clock.Instant, bytes int) error {
 }
 
 // harmlessEvents returns service.Map.Events.
-func (c *Cluster) harmlessEvents(acked promise.Records) []faults.Action {
+func (c *live) harmlessEvents(acked promise.Records) []faults.Action {
 	if len(c.feeds) == 0 {
 		return nil
 	}

@@ -13,17 +13,15 @@ type givenFaults struct {
 	rounds.Injector
 	watch    *outageWatch // nil before the first long fault
 	services int          // that the watch has seen
-	// openEnded says that a fault has no known end, as that of Kill. So no other one is known to be alone.
-	openEnded bool
 }
 
-// followGiven is called for each fault that has begun.
-func (c *Cluster) followGiven(s run.Struck) {
-	if c.live == nil || c.situation != nil {
+// followGiven is called for each fault.
+func (c *live) followGiven(s run.Struck) {
+	if s.Skipped != "" || s.Ended || c.situation != nil {
 		return
 	}
 	g := &c.given
-	g.Stage, g.openEnded = c.stage, g.openEnded || s.Fault.Until.When != ""
+	g.Stage, c.openEnded = c.stage, c.openEnded || s.Fault.Until.When != ""
 	g.Follow(s)
 	if g.watch != nil || !rounds.MayStay(s.Fault) {
 		return
@@ -38,9 +36,6 @@ func (c *Cluster) followGiven(s run.Struck) {
 	})
 }
 
-// byHand notes that the function begins or ends a fault that has no duration.
-func (c *Cluster) byHand() { c.given.openEnded = true }
-
 // look keeps the state of a fault under which the services must work. It reports whether one lasts.
 func (g *givenFaults) look(now time.Duration) bool {
 	w := g.watch
@@ -48,7 +43,7 @@ func (g *givenFaults) look(now time.Duration) bool {
 		g.services, w.c.outages = n, nil
 		w.BeginAgain()
 	}
-	lasts := g.services > 0 && !g.openEnded && w.Lasts(now)
+	lasts := g.services > 0 && !w.c.openEnded && w.Lasts(now)
 	if lasts {
 		w.keep(now)
 	}
@@ -56,7 +51,7 @@ func (g *givenFaults) look(now time.Duration) bool {
 }
 
 // awaitGivenOutage lets a fault that stays last until the checks of effects can judge it.
-func (c *Cluster) awaitGivenOutage() {
+func (c *live) awaitGivenOutage() {
 	g := &c.given
 	if !c.watchesOutage.Load() || c.situation != nil {
 		return

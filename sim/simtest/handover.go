@@ -16,7 +16,7 @@ const handoverShare = 8
 
 // handovers returns the faults that move partitions away from the first instance of a service, and back to the same process. The
 // other instances start late, work briefly, and stop. The rest of the input then waits for the first one, however long its rebalance takes.
-func (c *Cluster) handovers() (list []aiming.Aim) {
+func (c *stepper) handovers() (list []aiming.Aim) {
 	origin := c.clientFaults.origin
 	inPlan := func(at clock.Instant) clock.Instant { return clock.Instant(clock.Ms(at.Sub(origin).Ms() + 1)) }
 	for _, hosted := range c.services {
@@ -24,12 +24,7 @@ func (c *Cluster) handovers() (list []aiming.Aim) {
 		if !ok || len(s.machines) < 2 || len(s.polls) == 0 || !c.steps.IsCalm || !c.cfg.Allows(service.Deployments) {
 			continue
 		}
-		commits := 0
-		for _, x := range c.commits {
-			if c.replicas[x.machine].service == s {
-				commits++
-			}
-		}
+		commits := len(s.commits)
 		worked, n := faults.RequestFault{When: faults.After, Kind: faults.FetchRequest}, len(s.polls)
 		if commits > 0 { // a fetch may only restore state
 			worked.Kind, n = faults.CommitRequest, min(n, commits)

@@ -10,7 +10,7 @@ import (
 
 // checkHealth follows the function of Live, and judges the time from its first record to its first fault. The test owns the workload,
 // and has closed its fakes by now, so the services cannot be watched for longer.
-func (c *Cluster) checkHealth() {
+func (c *live) checkHealth() {
 	if c.cfg.AllowCrashLoops || c.situation != nil || len(c.hosted()) == 0 {
 		return
 	}
@@ -45,7 +45,7 @@ func (c *Cluster) disturb() {
 }
 
 // noteOldRequests reports the requests that were rejected for their version. The run has ended.
-func (c *Cluster) noteOldRequests() {
+func (c *live) noteOldRequests() {
 	note := func(name string, machines ...string) {
 		if gap, has := rounds.OldRequests(c.stage, name, machines); has {
 			gap.Text += ". Update its client, or configure a newer protocol version"

@@ -3,26 +3,11 @@ package simtest
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
 	"net"
-	"sync"
-	"sync/atomic"
-	"testing"
-	"time"
 
-	"trial/clock"
-	"trial/internal/phrase"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/sequence"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
-	"trial/sim/cluster/run"
-	"trial/sim/internal/child"
-	"trial/sim/internal/gotest"
-	"trial/sim/internal/sharedmem"
 	"trial/sim/internal/testrun"
-	"trial/sim/internal/usercode"
 )
 
 // Machine is a node of the simulated network on which clients or services run.
@@ -223,7 +208,7 @@ func (c *LiveCluster) Dial(network, addr string) (net.Conn, error) {
 func (c *LiveCluster) Service(name string, replicas int, run func(ctx context.Context, m *Machine) error) *Service {
 	n := c.size(testrun.CopiesKey+" "+name, replicas)
 	c.call("Service %s with %d replicas", name, n)
-	s := c.live.b.Service(name, n, c.followStarts(run))
+	s := c.live.b.Service(name, n, c.live.followStarts(run))
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.services = append(c.services, s)
@@ -233,202 +218,6 @@ func (c *LiveCluster) Service(name string, replicas int, run func(ctx context.Co
 // Do calls f with the underlying cluster.Stage, for operations that this package does not
 // offer. f must not wait, and must not use methods that advance the time.
 func (c *LiveCluster) Do(f func(s *cluster.Stage)) { c.judge(c.live.b.Do(f)) }
-
-// live is the part of a Cluster that only runs of Live have.
-type live struct {
-	b      *bubble.Cluster
-	halt   chan struct{} // closed when a failure ends the run
-	ctx    context.Context
-	cancel func()
-	once   sync.Once
-	over   atomic.Bool // the run has ended, so only the runner uses the simulation
-
-	survey   *testrun.Survey
-	measured service.Pace // see measurePace
-	overtime *overtime    // nil unless the run examines a stop
-	ends     []processEnd // the owner of the simulation uses them
-	hasFiles func() bool
-	disks    sync.Map // from the name of a machine to its *process.Disk
-	mains    sync.Map // see mainGoroutine
-
-	counts atomic.Int64 // calls of Count
-}
-
-func (l *live) stop() { l.once.Do(func() { close(l.halt) }) }
-
-func (l *live) enter() (leave func(), err error) {
-	if l.over.Load() {
-		return func() {}, nil
-	}
-	return l.b.Enter()
-}
-
-func (l *live) sleep(d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-l.b.Context().Done():
-	}
-	return l.b.Err()
-}
-
-// longestPause is the longest time between two checks of a condition.
-const longestPause = 50 * time.Millisecond
-
-// until checks a condition at intervals that become longer.
-func (l *live) until(what string, limit time.Duration, cond func() bool) error {
-	end := l.b.Now() + limit
-	for pause := time.Millisecond; !cond(); pause = min(pause*5/4, longestPause) {
-		now := l.b.Now()
-		if now >= end {
-			return &run.LimitError{What: what, Limit: clock.Duration(limit), At: clock.Instant(now)}
-		}
-		if err := l.sleep(min(pause, end-now)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// lockedSource is a source of random numbers for several goroutines.
-type lockedSource struct {
-	mu  sync.Mutex
-	src rand.Source
-}
-
-func (s *lockedSource) Uint64() uint64 {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.src.Uint64()
-}
-
-// liveFunction is the test function of Live.
-type liveFunction func(*Cluster) error
-
-// TakeMessages leaves that to each run.
-func (liveFunction) TakeMessages(testing.TB) (undo func()) { return func() {} }
-
-// Play runs an attempt in a bubble.
-func (fn liveFunction) Play(tb testing.TB, r *testrun.Test, a testrun.Attempt, h testrun.Hooks) {
-	t, hasT := tb.(*testing.T)
-	if !hasT { // a bubble needs one
-		h.Done(testrun.Outcome{})
-		return
-	}
-	opts := h.Options
-	noDeadline := r.Config.Situations != "" && a.Round.LiftsDeadline()
-	a.Plan, a.Round = a.ShapedPlan(), a.Round.WithoutShape()
-	rec := newRecorder(a.Files, &opts)
-	opts.Margin, opts.Screened = true, a.Screened
-	cfg := bubble.Config{Plan: a.Plan, Options: opts, Patience: r.Config.Patience, Clock: h.Clock, InOrder: a.InOrder, OwnProcess: child.RunDir != ""}
-	cfg.Limit = time.Hour + 2*lengthOf(a.Round) + 16*a.Pace + sequence.LastWait + promise.LongestLoopWatch // for the faults, and for the waits after them
-	if h.Note != nil {
-		cfg.OnRealDial = func(address string) { h.Note(testrun.Note{Kind: testrun.NoteOutside, Text: address}) }
-	}
-	c := newCluster(r, a, h)
-	c.noDeadline = noDeadline
-	cfg.OnOverdue, cfg.OnEnd = c.noteOverdue, c.noteEnd
-	if c.probe = sharedmem.NewProbe(r.Code, a.Probe); c.probe != nil && c.probe.Erasure != nil { // also a run that fails reports them
-		c.seen.Examined = c.probe.Survivors
-	}
-	bubble.Open(t, cfg, func(_ *testing.T, b *bubble.Cluster, err error) {
-		if err != nil {
-			h.Done(testrun.FailedWith("config", 0, err.Error()))
-			return
-		}
-		c.live = &live{b: b, halt: make(chan struct{}), overtime: newOvertime(a.Spared), hasFiles: sync.OnceValue(hasFiles)}
-		c.live.ctx, c.live.cancel = context.WithCancel(b.Context())
-		c.rng = rand.New(&lockedSource{src: rand.NewPCG(a.Plan.Seed, 1)})
-		_ = b.Do(func(s *cluster.Stage) {
-			c.stage = s
-			c.park()
-			s.OnFault(c.struck)
-			c.saw = promise.Watch(s)
-			c.saw.Rerun = a.Rerun
-			c.watchLoops()
-			c.saw.Pace.Effects = a.Pace
-			a.Round = c.chooseTimeouts(a)
-			c.beginRound(a)
-			c.followWork(a)
-			rec.beforeCrash(c, a.Plan)
-		})
-		o := fn.playIn(t, c)
-		rec.write(c, a.Plan, &o)
-		h.Done(o)
-	})
-}
-
-// playIn runs the function and the checkers.
-func (fn liveFunction) playIn(t *testing.T, c *Cluster) testrun.Outcome {
-	o, r, endCase := testrun.Outcome{Live: true}, c.test, c.beginCase()
-	var survey *testrun.Survey
-	ofTest, ofCase := gotest.LaterCleanups(t), func() []func() { return nil }
-	if r.Case != nil {
-		ofCase = gotest.LaterCleanups(r.Case.Rapid)
-	}
-	defer gotest.DivertMessages(r.TB, c.takeInLive)()
-	c.form()
-	if !c.Failed() && c.ended() == nil {
-		done := make(chan struct{})
-		go func() {
-			defer close(done)
-			c.play(fn)
-		}()
-		select {
-		case <-done:
-			o.Skipped = t.Skipped()
-			if o.Skipped {
-				break
-			}
-			if !c.exit.returned && !c.exit.stopped.Load() && c.exit.panicked == nil {
-				c.failedWithoutMessage()
-				break
-			}
-			c.endProbe()
-			c.ending()
-			survey = c.live.survey
-			if c.exit.panicked != nil {
-				_, c.seen.Stack = r.Shorten(usercode.PanicFrames(string(c.exit.trace)))
-			}
-		case <-c.live.overtime.begins():
-			return testrun.Outcome{Live: true, Seen: testrun.Seen{Repaired: testrun.Repaired{Hanging: c.judgeStop()}}}
-		case <-c.live.halt:
-		case <-c.live.b.Context().Done():
-		}
-	}
-	c.cleanUp(append(ofTest(), ofCase()...))
-	if t.Failed() && (!c.Failed() || c.attempt.Tolerance != nil) {
-		c.failedWithoutMessage()
-	}
-	if endCase(); o.Skipped || c.seen.Discarded {
-		return testrun.Outcome{Seen: testrun.Seen{Skipped: true, Draws: c.seen.Draws}}
-	}
-	if want := c.attempt.EndsAt; want == "" || !c.Failed() || c.log.Fails[0].Key != want {
-		if child.RunDir == "" {
-			c.live.b.StopServices() // this process goes on
-		}
-		o.Result = c.live.b.Finish().Result
-		c.live.over.Store(true)
-		c.seen.Written = c.stage.Written()
-		c.verdict(&o.Result)
-		if err := c.ended(); err != nil && !c.Failed() { // a program cannot continue
-			c.failed(testrun.Failure{Key: "program", At: c.now(), Text: err.Error()})
-		}
-		c.bookTraffic(c.seen.Written > 0, "no record was written")
-		c.surveyServices()
-		c.noteOldRequests()
-	}
-	for _, s := range c.services {
-		c.tellEnds(s)
-		c.noteExits(s)
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	o.Journal, o.Seen = c.log, c.seen
-	o.Survey = survey
-	return o
-}
 
 // Count returns n, or a smaller number while a failure is being shrunk. Wrap the number of records or clients in it, so
 // that shrinking can reduce them too.
@@ -445,28 +234,4 @@ func (c *LiveCluster) size(what string, n int) int {
 		}
 	}
 	return n
-}
-
-// fewExits is the number of ends of a service in a report.
-const fewExits = 5
-
-// tellEnds adds what a report must say about a service.
-func (c *Cluster) tellEnds(s hosted) {
-	o := &c.seen
-	if p, ok := s.(*bubble.Program); ok && c.Failed() { // first, because a report has only the last lines, and must not lose a panic
-		lines := p.Output()
-		o.Ends = append(o.Ends, lines[max(len(lines)-testrun.FewLines, 0):]...)
-	}
-	exits := s.Exits()
-	for _, e := range exits[:min(len(exits), fewExits)] {
-		if e.Err != nil {
-			o.Ends = append(o.Ends, fmt.Sprintf("%s  %s exited: %v", testrun.Millis(clock.Instant(e.At)), e.Machine, withCause(e.Err)))
-		}
-	}
-	if n := len(exits) - fewExits; n > 0 {
-		o.Ends = append(o.Ends, fmt.Sprintf("%s exited %s", s.Name(), phrase.Count(n, "more time")))
-	}
-	if s, ok := s.(*Service); ok {
-		o.Ends = append(o.Ends, s.Warnings()...)
-	}
 }

@@ -10,14 +10,14 @@ import (
 )
 
 // cleanUp runs the cleanups of a run, the latest first. The services have stopped by then, and the brokers still respond.
-func (c *Cluster) cleanUp(cleanups []func()) {
+func (c *live) cleanUp(cleanups []func()) {
 	if len(cleanups) == 0 {
 		return
 	}
 	if process.CanKill { // Go's own runtime cannot end a service that ignores its context
-		c.live.b.StopServices()
+		c.b.StopServices()
 	}
-	c.live.cancel()
+	c.cancel()
 	for _, f := range slices.Backward(cleanups) {
 		done := make(chan struct{})
 		go func() { // FailNow ends only this goroutine

@@ -12,7 +12,7 @@ import (
 // test builds it, and starts that run again.
 
 // askForBuild names the package if an error of Program says that it is not built.
-func (c *Cluster) askForBuild(err error) {
+func (c *live) askForBuild(err error) {
 	if e, ok := errors.AsType[*goprogram.NotBuiltError](err); ok {
 		c.note(testrun.Note{Kind: testrun.NoteBuild, Build: &e.Request})
 	}

@@ -12,9 +12,9 @@ import (
 )
 
 // notePowerFailure records a coverage gap for each machine that might have lost data. Files are real, so it loses none.
-func (c *Cluster) notePowerFailure(machines []string) {
+func (c *live) notePowerFailure(machines []string) {
 	for _, machine := range machines {
-		disk, isService := c.live.disks.Load(machine)
+		disk, isService := c.disks.Load(machine)
 		if !isService {
 			continue
 		}
@@ -33,7 +33,7 @@ func (c *Cluster) notePowerFailure(machines []string) {
 }
 
 // isOutput reports whether a file is where this process prints, or records its run.
-func (c *Cluster) isOutput(path string) bool {
+func (c *live) isOutput(path string) bool {
 	file, err := os.Stat(path)
 	return err == nil && slices.ContainsFunc([]string{"/dev/stdout", "/dev/stderr", c.attempt.Files.Trace, child.RunDir + "/" + child.FileNotes}, func(name string) bool {
 		output, err := os.Stat(name)

@@ -19,18 +19,18 @@ import (
 )
 
 // followStarts lets the function of a service note each of its starts, and obey the probe.
-func (c *Cluster) followStarts(run func(context.Context, *Machine) error) func(context.Context, *Machine) error {
+func (c *live) followStarts(run func(context.Context, *Machine) error) func(context.Context, *Machine) error {
 	p := c.probe
 	p.Watch(*(*unsafe.Pointer)(unsafe.Pointer(&run)))
 	return func(ctx context.Context, m *Machine) error {
 		c.note(testrun.Note{Kind: testrun.NoteStart, Variables: p.AtStart(c.Now)})
-		c.live.mains.Store(m.Name(), strconv.Itoa(traceback.Current().ID))
-		disk, _ := c.live.disks.LoadOrStore(m.Name(), &process.Disk{})
+		c.mains.Store(m.Name(), strconv.Itoa(traceback.Current().ID))
+		disk, _ := c.disks.LoadOrStore(m.Name(), &process.Disk{})
 		disk.(*process.Disk).Attach()
 		defer func() {
 			if isInT("FailNow") { // the run would wait for a service that no longer exists
 				c.failedWithoutMessage()
-				c.live.stop()
+				c.halt()
 			}
 		}()
 		if p == nil || !p.AtReturn {
@@ -43,7 +43,7 @@ func (c *Cluster) followStarts(run func(context.Context, *Machine) error) func(c
 }
 
 // endProbe completes the survivors after the checks of the function.
-func (c *Cluster) endProbe() {
+func (c *live) endProbe() {
 	p := c.probe
 	if p == nil || p.Erasure != nil {
 		return
@@ -62,9 +62,9 @@ type processEnd struct {
 }
 
 // noteEnd is bubble.Config.OnEnd.
-func (c *Cluster) noteEnd(machine string, called time.Duration) {
+func (c *live) noteEnd(machine string, called time.Duration) {
 	end := promise.ProcessEnd{Machine: machine, At: time.Duration(c.stage.Now())}
-	c.live.ends = append(c.live.ends, processEnd{end, called})
+	c.ends = append(c.ends, processEnd{end, called})
 	c.probe.AtEnd(end)
 	c.resetVariables()
 	c.mu.Lock()
@@ -76,10 +76,10 @@ func (c *Cluster) noteEnd(machine string, called time.Duration) {
 const mostSurvivors = 8
 
 // noteSurvivor adds the stores that the tap does not see. The caller owns the simulation.
-func (c *Cluster) noteSurvivor(effects string, s promise.Survivor) {
-	end := xslices.Find(c.live.ends, func(e *processEnd) bool { return e.ProcessEnd == s.ProcessEnd })
-	isOfTest := s.By == "" && c.live.b.LastCall() <= s.At // the test may note an effect long after the work
-	s.MayBeStored = s.MayBeStored || end.called >= max(s.Got, 1) || isOfTest || c.live.hasFiles()
+func (c *live) noteSurvivor(effects string, s promise.Survivor) {
+	end := xslices.Find(c.ends, func(e *processEnd) bool { return e.ProcessEnd == s.ProcessEnd })
+	isOfTest := s.By == "" && c.b.LastCall() <= s.At // the test may note an effect long after the work
+	s.MayBeStored = s.MayBeStored || end.called >= max(s.Got, 1) || isOfTest || c.hasFiles()
 	x := sharedmem.Survivor{Survivor: s, Effects: effects}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -99,7 +99,7 @@ func hasFiles() (has bool) {
 	return has || process.HasOpenedFiles()
 }
 
-func (c *Cluster) resetVariables() {
+func (c *live) resetVariables() {
 	if changed := c.probe.ResetVariables(); len(changed) > 0 {
 		c.note(testrun.Note{Kind: testrun.NoteRestore, Variables: changed})
 	}

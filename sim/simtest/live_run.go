@@ -1,9 +1,22 @@
 package simtest
 
 import (
+	"context"
+	"math/rand/v2"
+	"sync"
 	"testing"
+	"time"
 
+	"trial/internal/service/promise"
+	"trial/internal/service/sequence"
+	"trial/sim/bubble"
+	"trial/sim/cluster"
+	"trial/sim/internal/child"
 	"trial/sim/internal/driver"
+	"trial/sim/internal/gotest"
+	"trial/sim/internal/sharedmem"
+	"trial/sim/internal/testrun"
+	"trial/sim/internal/usercode"
 )
 
 // Live calls fn once for each seed and fault scenario, each time with a new cluster. Unlike in [Run], all goroutines
@@ -67,4 +80,155 @@ import (
 func Live[F LiveFunction](t *testing.T, cfg Config, fn F) {
 	t.Helper()
 	driver.Test(t, newTest(t.Name(), cfg, fn))
+}
+
+// liveFunction is the test function of Live.
+type liveFunction func(*Cluster) error
+
+// TakeMessages leaves that to each run.
+func (liveFunction) TakeMessages(testing.TB) (undo func()) { return func() {} }
+
+// Play runs an attempt in a bubble.
+func (fn liveFunction) Play(tb testing.TB, r *testrun.Test, a testrun.Attempt, h testrun.Hooks) {
+	t, hasT := tb.(*testing.T)
+	if !hasT { // a bubble needs one
+		h.Done(testrun.Outcome{})
+		return
+	}
+	opts := h.Options
+	noDeadline := r.Config.Situations != "" && a.Round.LiftsDeadline()
+	a.Plan, a.Round = a.ShapedPlan(), a.Round.WithoutShape()
+	rec := newRecorder(a.Files, &opts)
+	opts.Margin, opts.Screened = true, a.Screened
+	cfg := bubble.Config{Plan: a.Plan, Options: opts, Patience: r.Config.Patience, Clock: h.Clock, InOrder: a.InOrder, OwnProcess: child.RunDir != ""}
+	cfg.Limit = time.Hour + 2*lengthOf(a.Round) + 16*a.Pace + sequence.LastWait + promise.LongestLoopWatch // for the faults, and for the waits after them
+	if h.Note != nil {
+		cfg.OnRealDial = func(address string) { h.Note(testrun.Note{Kind: testrun.NoteOutside, Text: address}) }
+	}
+	c := &live{Cluster: newCluster(r, a, h), overtime: newOvertime(a.Spared), hasFiles: sync.OnceValue(hasFiles)}
+	c.scheduler, c.live, c.noDeadline = c, c, noDeadline
+	cfg.OnOverdue, cfg.OnEnd = c.noteOverdue, c.noteEnd
+	if c.probe = sharedmem.NewProbe(r.Code, a.Probe); c.probe != nil && c.probe.Erasure != nil { // also a run that fails reports them
+		c.seen.Examined = c.probe.Survivors
+	}
+	bubble.Open(t, cfg, func(_ *testing.T, b *bubble.Cluster, err error) {
+		if err != nil {
+			h.Done(testrun.FailedWith("config", 0, err.Error()))
+			return
+		}
+		c.b, c.halted = b, make(chan struct{})
+		c.ctx, c.cancel = context.WithCancel(b.Context())
+		c.rng = rand.New(&lockedSource{src: rand.NewPCG(a.Plan.Seed, 1)})
+		_ = b.Do(func(s *cluster.Stage) {
+			c.stage = s
+			c.park()
+			s.OnFault(c.struck)
+			s.OnFault(c.followGiven)
+			c.saw = promise.Watch(s)
+			c.saw.Rerun = a.Rerun
+			c.watchLoops()
+			c.saw.Pace.Effects = a.Pace
+			a.Round = c.chooseTimeouts(a)
+			c.beginRound(a)
+			c.followWork(a)
+			rec.beforeCrash(c.Cluster, a.Plan)
+		})
+		o := c.playLive(t, fn)
+		rec.write(c.Cluster, a.Plan, &o)
+		h.Done(o)
+	})
+}
+
+// playLive runs the function and the checkers.
+func (c *live) playLive(t *testing.T, fn liveFunction) testrun.Outcome {
+	o, r, endCase := testrun.Outcome{Live: true}, c.test, c.beginCase()
+	var survey *testrun.Survey
+	ofTest, ofCase := gotest.LaterCleanups(t), func() []func() { return nil }
+	if r.Case != nil {
+		ofCase = gotest.LaterCleanups(r.Case.Rapid)
+	}
+	defer gotest.DivertMessages(r.TB, c.takeInLive)()
+	c.form()
+	if !c.Failed() && c.ended() == nil {
+		done := make(chan struct{})
+		go func() {
+			defer close(done)
+			c.watchOutage()
+			c.play(fn, c.lastChecks)
+		}()
+		select {
+		case <-done:
+			o.Skipped = t.Skipped()
+			if o.Skipped {
+				break
+			}
+			if !c.exit.returned && !c.exit.stopped.Load() && c.exit.panicked == nil {
+				c.failedWithoutMessage()
+				break
+			}
+			c.endProbe()
+			c.ending()
+			survey = c.survey
+			if c.exit.panicked != nil {
+				_, c.seen.Stack = r.Shorten(usercode.PanicFrames(string(c.exit.trace)))
+			}
+		case <-c.overtime.begins():
+			return testrun.Outcome{Live: true, Seen: testrun.Seen{Repaired: testrun.Repaired{Hanging: c.judgeStop()}}}
+		case <-c.halted:
+		case <-c.b.Context().Done():
+		}
+	}
+	c.cleanUp(append(ofTest(), ofCase()...))
+	if t.Failed() && (!c.Failed() || c.attempt.Tolerance != nil) {
+		c.failedWithoutMessage()
+	}
+	if endCase(); o.Skipped || c.seen.Discarded {
+		return testrun.Outcome{Seen: testrun.Seen{Skipped: true, Draws: c.seen.Draws}}
+	}
+	if want := c.attempt.EndsAt; want == "" || !c.Failed() || c.log.Fails[0].Key != want {
+		if child.RunDir == "" {
+			c.b.StopServices() // this process goes on
+		}
+		o.Result = c.b.Finish().Result
+		c.finished.Store(true)
+		c.seen.Written = c.stage.Written()
+		c.verdict(&o.Result)
+		if err := c.ended(); err != nil && !c.Failed() { // a program cannot continue
+			c.failed(testrun.Failure{Key: "program", At: c.now(), Text: err.Error()})
+		}
+		c.bookTraffic(c.seen.Written > 0, "no record was written")
+		c.surveyServices()
+		c.noteOldRequests()
+	}
+	for _, s := range c.services {
+		c.tellEnds(s)
+		c.noteExits(s)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	o.Journal, o.Seen = c.log, c.seen
+	o.Survey = survey
+	return o
+}
+
+// lastChecks follow a function that has returned.
+func (c *live) lastChecks() {
+	if !c.Failed() {
+		c.checkHealth()
+	}
+	if c.cfg.Situations != "" && (!c.Failed() || c.attempt.Tolerance != nil) {
+		c.endSituation()
+	}
+}
+
+// lockedSource is a source of random numbers for several goroutines.
+type lockedSource struct {
+	mu  sync.Mutex
+	src rand.Source
+}
+
+func (s *lockedSource) Uint64() uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.src.Uint64()
 }

@@ -44,10 +44,10 @@ func (o *overtime) isAhead() bool {
 }
 
 // noteOverdue is bubble.Config.OnOverdue.
-func (c *Cluster) noteOverdue(service, machine string) (spare bool) {
+func (c *live) noteOverdue(service, machine string) (spare bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	stop, o := exits.Stop{Began: time.Duration(c.stage.Now()) - clientlink.StopGrace, Service: service, Machine: machine}, c.live.overtime
+	stop, o := exits.Stop{Began: time.Duration(c.stage.Now()) - clientlink.StopGrace, Service: service, Machine: machine}, c.overtime
 	spare = o != nil && o.Index == len(c.seen.Repaired.Overdue)
 	c.seen.Repaired.Overdue = append(c.seen.Repaired.Overdue, stop)
 	if spare {
@@ -61,15 +61,23 @@ func (c *Cluster) noteOverdue(service, machine string) (spare bool) {
 	return spare
 }
 
+// awaitStops lets the shutdowns of a fault scenario finish, because only the end of its grace period shows one that hangs.
+func (c *live) awaitStops() {
+	defer c.yieldToOvertime()
+	for c.situation != nil && len(c.stopping()) > 0 && c.overtime.isAhead() {
+		c.judge(c.runFor(step))
+	}
+}
+
 // yieldToOvertime keeps the function of the test from ending the faults, and from closing what the services need.
-func (c *Cluster) yieldToOvertime() {
-	if c.live != nil && !c.live.overtime.isAhead() {
-		<-c.live.ctx.Done()
+func (c *live) yieldToOvertime() {
+	if !c.overtime.isAhead() {
+		<-c.ctx.Done()
 	}
 }
 
 // stopping returns the machines of Live that are in a clean stop. The caller must not own the simulation.
-func (c *Cluster) stopping() (machines []string) {
+func (c *live) stopping() (machines []string) {
 	for _, v := range c.hosted() {
 		if s, ok := v.(*Service); ok {
 			machines = append(machines, s.Stopping()...)
@@ -79,15 +87,15 @@ func (c *Cluster) stopping() (machines []string) {
 }
 
 // judgeStop takes the place of the kill. It returns nil unless the stop hangs.
-func (c *Cluster) judgeStop() *exits.Warning {
-	o, stack := c.live.overtime, []string(nil)
+func (c *live) judgeStop() *exits.Warning {
+	o, stack := c.overtime, []string(nil)
 	await := func(meanwhile func(*run.Stage)) func(time.Duration, func() bool) bool {
 		return func(limit time.Duration, done func() bool) bool {
 			for end := c.Now() + limit; c.Now() < end && c.ended() == nil; time.Sleep(10 * time.Second) {
 				if done() {
 					return true
 				}
-				_ = c.live.b.Do(meanwhile) // the loop notices the end of the run
+				_ = c.b.Do(meanwhile) // the loop notices the end of the run
 			}
 			stack = c.test.StacksBelow(c.mainGoroutine(o.stop.Machine))
 			return done()
@@ -96,11 +104,11 @@ func (c *Cluster) judgeStop() *exits.Warning {
 	x := exits.Overtime{Await: await(c.repeatLatest), Rest: await(func(*run.Stage) {}), EndFaults: c.endFaults,
 		Ended: func() bool { return !slices.Contains(c.stopping(), o.stop.Machine) },
 		FaultsLast: func() (lasts bool) {
-			_ = c.live.b.Do(func(*run.Stage) { lasts = c.situation != nil && c.situation.Lasts(c.Now()) })
+			_ = c.b.Do(func(*run.Stage) { lasts = c.situation != nil && c.situation.Lasts(c.Now()) })
 			return lasts
 		},
 	}
-	_ = c.live.b.Do(func(*run.Stage) { x.Timeout, x.Slack = c.saw.Tap.Timeout(), c.saw.Pace.Slack() })
+	_ = c.b.Do(func(*run.Stage) { x.Timeout, x.Slack = c.saw.Tap.Timeout(), c.saw.Pace.Slack() })
 	w := x.Judge(o.stop)
 	if w == nil || c.ended() != nil {
 		return nil
@@ -110,7 +118,7 @@ func (c *Cluster) judgeStop() *exits.Warning {
 }
 
 // repeatLatest sends a record to each partition of the load, because many loops notice their stop only with the next one.
-func (c *Cluster) repeatLatest(s *run.Stage) {
+func (c *live) repeatLatest(s *run.Stage) {
 	for _, f := range c.feeds {
 		for partition := range s.Partitions(f.topic) {
 			f.p.p.Send(f.topic, partition, keyBytes(f.latest.key), []byte(f.latest.value))
@@ -119,7 +127,7 @@ func (c *Cluster) repeatLatest(s *run.Stage) {
 }
 
 // mainGoroutine returns the id of the goroutine that has last called the function of a service on a machine, or "".
-func (c *Cluster) mainGoroutine(machine string) string {
-	id, _ := c.live.mains.LoadOrStore(machine, "")
+func (c *live) mainGoroutine(machine string) string {
+	id, _ := c.mains.LoadOrStore(machine, "")
 	return id.(string)
 }

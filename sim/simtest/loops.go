@@ -1,27 +1,15 @@
 package simtest
 
 import (
-	"sync/atomic"
-
 	"trial/internal/service/promise"
 	"trial/internal/service/sequence"
 )
 
 // watchLoops applies the rule against endless redelivery, whatever the test function waits for.
 func (c *Cluster) watchLoops() {
-	var isChecking atomic.Bool
 	c.saw.WatchLoops(func() {
-		switch {
-		case c.allowsLoops():
-		case c.live == nil:
-			c.halted = c.halted || c.checkLoops()
-		case c.live.ctx.Err() == nil && isChecking.CompareAndSwap(false, true):
-			go func() { // the driver must not wait
-				if c.checkLoops() {
-					c.stop()
-				}
-				isChecking.Store(false)
-			}()
+		if !c.allowsLoops() {
+			c.checkSoon(c.checkLoops)
 		}
 	})
 }

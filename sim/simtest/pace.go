@@ -22,8 +22,8 @@ func (c *Cluster) hasHadFaults() bool {
 }
 
 // measurePace follows a check whose promise holds. Only the effects of services count, because a test may copy others at its end.
-func (c *Cluster) measurePace(b *promise.Check) {
-	if c.live == nil || c.situation != nil || c.hasHadFaults() {
+func (c *live) measurePace(b *promise.Check) {
+	if c.cfg.Situations == "" || c.situation != nil || c.hasHadFaults() {
 		return
 	}
 	isHosted := map[string]bool{}
@@ -35,7 +35,7 @@ func (c *Cluster) measurePace(b *promise.Check) {
 	records := c.saw.AsDelivered(b.Records)
 	effects := promise.EffectWait(records, xslices.Filter(b.Timed(), func(x promise.Effect) bool { return isHosted[x.Machine] }))
 	commits, _ := c.saw.CommitWait(records)
-	known := &c.live.measured
+	known := &c.measured
 	*known = service.PaceOf(max(known.Effects, clock.Duration(effects)), max(known.Commits, clock.Duration(commits)))
 }
 
@@ -57,7 +57,7 @@ func (c *Cluster) assumedPace(of promise.Records, effects []promise.Effect) (p p
 
 // limit returns Config.Limit. The default is longer for a slow service; a limit that the test has set stays as it is.
 func (c *Cluster) limit() time.Duration {
-	if c.live != nil && c.ownLimit() == 0 {
+	if c.ownLimit() == 0 {
 		return c.cfg.Limit + c.saw.Pace.Slack()
 	}
 	return c.cfg.Limit

@@ -50,7 +50,7 @@ func nanotime() int64 { return (*realNano.Load())() }
 
 // runClock is package time for one run.
 type runClock struct {
-	c *Cluster
+	c *stepper
 	// origin is the real monotonic time at the start of the run, so that time.Since also works for a Time from before it.
 	origin int64
 	timers []timer // in the order in which they are due
@@ -63,7 +63,7 @@ type timer struct {
 	expire       func() // of a context; nil if the timer has a channel
 }
 
-func newRunClock(c *Cluster) *runClock {
+func newRunClock(c *stepper) *runClock {
 	if !redirectClock() {
 		return nil
 	}
@@ -177,7 +177,7 @@ func realClockGap(at, callee, how string) verdict.Shortfall {
 }
 
 // noteRealClock notes the first such call of a run, unless the standard library has made it, as for a log line.
-func (c *Cluster) noteRealClock(how string) {
+func (c *stepper) noteRealClock(how string) {
 	if c.realClock.Load() != nil {
 		return
 	}

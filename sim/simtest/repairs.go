@@ -23,7 +23,7 @@ func (c *Cluster) noteExits(s hosted) {
 			list = append(list, e)
 		}
 	}
-	if p, ok := s.(*bubble.Program); ok && c.live.over.Load() { // otherwise the run only repeats a failure
+	if p, ok := s.(*bubble.Program); ok && c.live.finished.Load() { // otherwise the run only repeats a failure
 		list = append(list, goprogram.CrashesInStops(p)...)
 	}
 	isJudged := len(list) > 0 && !c.Failed() // the simulation of a failed run may still go on
@@ -50,7 +50,7 @@ func withCause(err error) string {
 }
 
 // watchRaces notes the reports of Go's race detector in the output of a program. A race of a function fails the test.
-func (c *Cluster) watchRaces(p *bubble.Program) {
+func (c *live) watchRaces(p *bubble.Program) {
 	readers := map[string]*exits.RaceReader{}
 	p.OnLine(func(machine, line string) {
 		if readers[machine] == nil {

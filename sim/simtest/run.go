@@ -1,22 +1,14 @@
 package simtest
 
 import (
-	"fmt"
-	"math/rand/v2"
 	"path"
 	"reflect"
 	"runtime"
-	"runtime/debug"
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
-	"trial/checks"
-	"trial/clock"
 	"trial/internal/lessgc"
 	"trial/internal/service/promise"
-	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/child"
@@ -83,7 +75,7 @@ func (steppedFunction) TakeMessages(t testing.TB) (undo func()) {
 // run on that one goroutine.
 func (fn steppedFunction) Play(_ testing.TB, r *testrun.Test, a testrun.Attempt, h testrun.Hooks) {
 	var o testrun.Outcome
-	c, done := newCluster(r, a, h), make(chan struct{})
+	c, done := newStepper(newCluster(r, a, h)), make(chan struct{})
 	hasFailed := func() bool { return r.TB != nil && !r.Config.IsParallel() && r.TB.Failed() }
 	hadFailed := hasFailed()
 	go func() {
@@ -99,7 +91,7 @@ func (fn steppedFunction) Play(_ testing.TB, r *testrun.Test, a testrun.Attempt,
 			}
 			endCase()
 			o = c.finish()
-			rec.write(c, a.Plan, &o)
+			rec.write(c.Cluster, a.Plan, &o)
 			c.endThreads()
 			c.over.Store(true)
 			close(done)
@@ -107,7 +99,7 @@ func (fn steppedFunction) Play(_ testing.TB, r *testrun.Test, a testrun.Attempt,
 		if plays {
 			c.clock = newRunClock(c)
 			defer c.enterScope("", &c.scope)()
-			c.play(fn.withCleanups)
+			c.playStepped(fn)
 		}
 	}()
 	if blocked := c.awaitRun(done); blocked != nil {
@@ -120,8 +112,17 @@ func (fn steppedFunction) Play(_ testing.TB, r *testrun.Test, a testrun.Attempt,
 	h.Done(o)
 }
 
+func (c *stepper) playStepped(fn steppedFunction) {
+	defer func() {
+		if e := &c.exit; e.panicked == nil && !e.returned && !e.stopped.Load() {
+			c.goexited()
+		}
+	}()
+	c.play(fn.withCleanups, func() {})
+}
+
 // open starts the simulation of a run of Run.
-func (c *Cluster) open(a testrun.Attempt, opts run.RunOptions) {
+func (c *stepper) open(a testrun.Attempt, opts run.RunOptions) {
 	var p plan.Plan
 	p, c.clientFaults.list = testconfig.SplitFaults(a.Plan)
 	c.stage = run.Open(p, opts)
@@ -130,8 +131,8 @@ func (c *Cluster) open(a testrun.Attempt, opts run.RunOptions) {
 	c.saw = promise.Watch(c.stage)
 	c.saw.Rerun = a.Rerun
 	c.watchLoops()
-	c.watchSteps(a)
 	c.stage.OnFault(c.struck)
+	c.watchSteps(a)
 	c.followWork(a)
 	if round := c.chooseTimeouts(a); len(round) > 0 {
 		c.beginSituation(round)
@@ -140,7 +141,7 @@ func (c *Cluster) open(a testrun.Attempt, opts run.RunOptions) {
 }
 
 // finish ends a run of Run.
-func (c *Cluster) finish() testrun.Outcome {
+func (c *stepper) finish() testrun.Outcome {
 	o := testrun.Outcome{Panicked: c.exit.panicked, Aims: c.aims()}
 	if c.steps != nil {
 		o.Pairs = c.steps.Pairs
@@ -175,121 +176,4 @@ func (c *Cluster) finish() testrun.Outcome {
 	}
 	o.Journal, o.Seen = c.log, c.seen
 	return o
-}
-
-// newCluster returns the cluster of a run, without its simulation.
-func newCluster(r *testrun.Test, a testrun.Attempt, h testrun.Hooks) *Cluster {
-	return &Cluster{
-		test: r, cfg: r.Config, attempt: a, sink: h.Note, seen: testrun.Seen{Screened: a.Screened}, brokers: a.Plan.BrokerNames(),
-		topicNames: xslices.Map(r.Config.Topics, func(t testconfig.Topic) string { return t.Name }),
-		rng:        rand.New(rand.NewPCG(a.Plan.Seed, 1)), waiting: map[string]string{}, replicas: map[string]*replica{},
-	}
-}
-
-// form waits until the topics exist, and until they are in sync if that happens before
-// the first fault.
-func (c *Cluster) form() {
-	ready := Condition{holds: func(c *Cluster) bool { return c.stage.Ready() }}
-	err := c.until("", testrun.FormingFor, func() bool { return c.hold([]Condition{ready}) })
-	seesTopics := c.cfg.Engine == nil // the run may learn of another engine's topics later
-	if err == nil && seesTopics || c.ended() != nil {
-		return
-	}
-	allLed := run.AllLed(c.stage)
-	led := Condition{holds: func(*Cluster) bool { return allLed() }}
-	err = c.until("every topic created, with a leader for each partition", testrun.FormingLimit, func() bool { return c.hold([]Condition{led}) })
-	if err != nil && c.ended() == nil {
-		c.fail("forming", "%v", err)
-	}
-}
-
-// play calls the function. Fatalf ends its goroutine.
-func (c *Cluster) play(fn func(*Cluster) error) {
-	defer func() {
-		if p := recover(); p != nil {
-			c.panicked(p)
-		} else if c.live == nil && !c.exit.returned && !c.exit.stopped.Load() {
-			c.goexited()
-		}
-		for _, check := range c.lateChecks {
-			check()
-		}
-	}()
-	c.watchOutage()
-	c.configureGroups()
-	err := fn(c)
-	c.exit.returned = true
-	c.mu.Lock()
-	c.seen.Complete = err == nil
-	c.mu.Unlock()
-	if err != nil {
-		c.failed(testrun.Failure{Key: "returned error", At: c.now(), Text: "the function returned: " + err.Error()})
-		return
-	}
-	if c.live != nil && !c.Failed() {
-		c.checkHealth()
-	}
-	if c.cfg.Situations != "" && c.live != nil && (!c.Failed() || c.attempt.Tolerance != nil) {
-		c.endSituation()
-	}
-}
-
-// panicked notes a panic that a deferred call has recovered.
-func (c *Cluster) panicked(p any) {
-	c.exit.panicked, c.exit.at, c.exit.trace = p, c.where(), debug.Stack()
-}
-
-// ending records how the function ended.
-func (c *Cluster) ending() {
-	if e := &c.exit; e.panicked != nil {
-		c.failed(testrun.Failure{Key: testrun.PanicKey + e.at, At: c.now(), Text: fmt.Sprintf("%s: panic: %v", e.at, e.panicked)})
-	}
-}
-
-// verdict adds the violations that the checkers reported.
-func (c *Cluster) verdict(r *run.Result) {
-	at := clock.Instant(r.Virtual)
-	c.seen.Returned = r.HashAtFinish
-	c.noteUnfired()
-	c.seen.SkippedShares = c.saw.SkippedShares()
-	c.noteWeaknesses(r.Weaknesses)
-	c.seen.Durability = testrun.Durability{Margin: r.Margin, Risks: r.Risks, Lost: r.Lost > 0 || len(r.LossesIn) > 0}
-	onlyLost := r.First() == run.LossRule
-	switch {
-	case r.Verdict == run.Empty, r.Verdict == run.Exhausted && len(c.log.Fails) > 0: // a loop leaves a long history
-	case len(r.Violations) > 0 && !onlyLost:
-		v := r.Violations[0]
-		c.seen.BreaksRule = true
-		f := testrun.Failure{Key: v.Rule, At: v.At, Text: fmt.Sprintf("rule %s: %s", checks.RuleTitle(v.Rule), c.named(v.Reason))}
-		if v.Rule == testrun.PanicRule && c.cfg.Engine != nil {
-			f.Text += "\n  " + strings.Join(v.Events, "\n  ") // its stack
-		}
-		// A violation from before the function failed comes first.
-		i := slices.IndexFunc(c.log.Fails, func(f testrun.Failure) bool { return f.At > v.At })
-		if i < 0 {
-			i = len(c.log.Fails)
-		}
-		c.log.Fails = slices.Insert(c.log.Fails, i, f)
-	case r.Failed() && !onlyLost:
-		c.log.Fails = append(c.log.Fails, testrun.Failure{Key: string(r.Verdict), At: at, Text: string(r.Verdict) + ": " + r.Note})
-	default:
-		c.judgeLosses(r)
-	}
-}
-
-// nothingWritten says why a run without records has none, and what to do.
-func (c *Cluster) nothingWritten() string {
-	sent, failed, why := 0, 0, error(nil)
-	for _, p := range c.producers {
-		sent += len(p.sent)
-		for _, s := range p.sent {
-			if s.Done() {
-				failed, why = failed+1, s.s.Err
-			}
-		}
-	}
-	if failed == 0 {
-		return "send records, or set Config.Idle"
-	}
-	return fmt.Sprintf("%d of %d records failed, the last one with %v", failed, sent, why)
 }

@@ -21,7 +21,7 @@ import (
 // scope is the test function or a service's process in Run, with all goroutines that it starts. Through it, a call of time.Now,
 // os.Exit or t.Errorf finds its run, also among parallel ones.
 type scope struct {
-	c       *Cluster
+	c       *stepper
 	machine string  // "" for the test function
 	main    uintptr // traceback.Self of the only goroutine that may use the cluster
 	number  int     // of that goroutine in a stack dump
@@ -30,7 +30,7 @@ type scope struct {
 var scopes sync.Map // from traceback.Family to *scope
 
 // enterScope labels the calling goroutine, and those that it starts, as code of a machine in this run. The deadlock watchdog reads current.
-func (c *Cluster) enterScope(machine string, current *atomic.Pointer[scope]) (leave func()) {
+func (c *stepper) enterScope(machine string, current *atomic.Pointer[scope]) (leave func()) {
 	s := &scope{c, machine, traceback.Self(), traceback.Current().ID}
 	family := traceback.NewFamily("test", c.test.Name, "seed", plan.SeedString(c.attempt.Plan.Seed), "in", s.name())
 	catchExits()
@@ -60,7 +60,7 @@ func (s *scope) name() string {
 
 // checkGoroutine ends a goroutine that a service of Run has started, before it races with the simulation.
 func (c *Cluster) checkGoroutine() {
-	if c.live != nil || c.scope.Load().isMain() {
+	if s := c.scope.Load(); s == nil || s.isMain() {
 		return
 	}
 	if s := currentScope(); s != nil && s.machine != "" && !s.isMain() {
@@ -94,7 +94,7 @@ func (s *scope) frozen() (testrun.Failure, usercode.Goroutine) {
 }
 
 // awaitRun waits until done is closed, unless the test function blocks on a channel or a lock. It may compute or do I/O for any time.
-func (c *Cluster) awaitRun(done <-chan struct{}) (blocked *testrun.Outcome) {
+func (c *stepper) awaitRun(done <-chan struct{}) (blocked *testrun.Outcome) {
 	progress := func() int64 {
 		c.mu.Lock()
 		defer c.mu.Unlock()

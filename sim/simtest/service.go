@@ -35,7 +35,8 @@ import (
 // only in this package's methods. [Run] describes what package time, log.Fatal and the testing.T do there.
 func (c *Cluster) Service(name string, replicas int, main func(p *Process) error) {
 	c.outsideServices("Service")
-	if c.live != nil {
+	stepper, isRun := c.scheduler.(*stepper)
+	if !isRun {
 		c.misuse("a service on simulated clients needs simtest.Run; in Live, call LiveCluster.Service")
 	} else if replicas < 1 {
 		c.misuse("service %s has %d instances; it needs at least one", name, replicas)
@@ -44,12 +45,12 @@ func (c *Cluster) Service(name string, replicas int, main func(p *Process) error
 	s := &simulatedService{name: name, main: main, started: c.now()}
 	for i := range replicas {
 		m := &replica{service: s, name: fmt.Sprint(name, "-", i+1)}
-		c.replicas[m.name] = m
-		c.must(c.stage.StartMachine(m.name, func(host *scripted.Process) scripted.Code { return c.newThread(m, host) }))
+		stepper.replicas[m.name] = m
+		c.must(c.stage.StartMachine(m.name, func(host *scripted.Process) scripted.Code { return stepper.newThread(m, host) }))
 		s.machines = append(s.machines, m.name)
 	}
-	if c.services = append(c.services, s); c.clock == nil {
-		c.realClock.CompareAndSwap(nil, findRealClock(c.test.Code, main))
+	if c.services = append(c.services, s); stepper.clock == nil {
+		stepper.realClock.CompareAndSwap(nil, findRealClock(c.test.Code, main))
 	}
 	c.beginClientFaults()
 }
@@ -61,6 +62,7 @@ type simulatedService struct {
 	started  clock.Instant
 	machines []string
 	exits    []bubble.Exit
+	commits  []commitCall
 	polls    []clock.Instant // that have returned a group's records, if the run records steps
 }
 
@@ -162,7 +164,7 @@ func (p *Process) start(client func(*Cluster)) {
 	t, c := p.t, p.t.c
 	t.starting = true
 	defer func() { t.starting = false }()
-	t.host.Starts(func() { client(c) })
+	t.host.Starts(func() { client(c.Cluster) })
 }
 
 // newClient checks that the caller may start a client with this name.

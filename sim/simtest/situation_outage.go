@@ -27,15 +27,15 @@ const (
 // outageWatch follows a fault that stays, until a later check of effects can judge it. The function of the test may wait anywhere.
 type outageWatch struct {
 	rounds.Outage
-	c      *Cluster
+	c      *live
 	halves map[*feed]int // of the records that were left at the fault
 	loaded time.Duration // when the load has ended, or 0
 }
 
 // watchOutage does nothing unless the situation has a fault that stays.
-func (c *Cluster) watchOutage() {
+func (c *live) watchOutage() {
 	s := c.situation
-	if s == nil || c.live == nil || c.live.overtime != nil && c.live.overtime.Idle {
+	if s == nil || c.overtime != nil && c.overtime.Idle {
 		return
 	}
 	i := slices.IndexFunc(s.Injections, func(in *rounds.Injection) bool { return service.Stays(in.Fault) })
@@ -45,7 +45,7 @@ func (c *Cluster) watchOutage() {
 	go c.newOutageWatch(&s.Injector).run(s.Injections[i])
 }
 
-func (c *Cluster) newOutageWatch(j *rounds.Injector) *outageWatch {
+func (c *live) newOutageWatch(j *rounds.Injector) *outageWatch {
 	c.watchesOutage.Store(true)
 	w := &outageWatch{c: c, halves: map[*feed]int{}}
 	w.Outage = rounds.Outage{Injector: j, Executor: catalog.Live, Witness: c.saw, Services: w.services, Started: w.started}
@@ -73,10 +73,10 @@ func (w *outageWatch) repeat(pause time.Duration, look func(now time.Duration) b
 	for c := w.c; !ends; pause = outageStep {
 		select {
 		case <-time.After(pause):
-		case <-c.live.ctx.Done():
+		case <-c.ctx.Done():
 			return false
 		}
-		leave, err := c.live.enter()
+		leave, err := c.enter()
 		if err != nil {
 			return false
 		}
@@ -87,8 +87,8 @@ func (w *outageWatch) repeat(pause time.Duration, look func(now time.Duration) b
 }
 
 // endFaults does not wait for the cluster. The function of the test notices if the run has ended.
-func (c *Cluster) endFaults() {
-	_ = c.live.b.Do(func(s *run.Stage) { _ = s.Calm() })
+func (c *live) endFaults() {
+	_ = c.b.Do(func(s *run.Stage) { _ = s.Calm() })
 }
 
 // look reports whether the fault ends now.
@@ -156,7 +156,7 @@ func (w *outageWatch) seemsDone() bool {
 
 // reviewOutage follows a check whose promise holds now. It must have held before the end of a fault that has stayed, too. The
 // caller owns the simulation.
-func (c *Cluster) reviewOutage(b *promise.Check) {
+func (c *live) reviewOutage(b *promise.Check) {
 	if !sequence.NeedsEffects(b.Kind) {
 		return
 	}
@@ -171,7 +171,7 @@ func (c *Cluster) reviewOutage(b *promise.Check) {
 	}
 }
 
-func (c *Cluster) noteStandstill(s service.Standstill) {
+func (c *live) noteStandstill(s service.Standstill) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if known := &c.seen.Repaired.Standstill; known.Warning == "" {

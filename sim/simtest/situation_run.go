@@ -157,14 +157,11 @@ func (s *situation) addTopics(in *rounds.Injection) {
 
 // awaitSituation waits until the faults of a situation have ended. It does nothing in other runs.
 func (c *Cluster) awaitSituation() {
-	defer c.yieldToOvertime()
-	if c.situation == nil {
-		return
+	if s := c.situation; s != nil {
+		c.pollUntil(func() bool { return !s.Waits() && c.Now() >= s.Until })
 	}
-	s := c.situation
-	c.pollUntil(func() bool { return !s.Waits() && c.Now() >= s.Until })
-	for len(c.stopping()) > 0 && c.live.overtime.isAhead() { // only the end of its grace period shows a stop that hangs
-		c.judge(c.runFor(step))
+	if c.live != nil {
+		c.live.awaitStops()
 	}
 }
 
@@ -180,7 +177,7 @@ func (c *Cluster) pollUntil(done func() bool) {
 }
 
 // endSituation follows the function of the test. It checks the replicas, and makes the survey.
-func (c *Cluster) endSituation() {
+func (c *live) endSituation() {
 	c.awaitSituation()
 	s := c.situation
 	if s != nil {
@@ -188,16 +185,16 @@ func (c *Cluster) endSituation() {
 	}
 	acked := c.acked()
 	defer c.own()()
-	c.live.survey = c.surveyOf(acked)
-	c.live.survey.Pace = c.live.measured
+	c.survey = c.surveyOf(acked)
+	c.survey.Pace = c.measured
 	if s != nil {
 		for _, p := range c.producers {
 			s.work = append(s.work, xslices.Map(p.sent, func(x *Sent) rounds.Work { return rounds.Work{From: x.at, To: x.at} })...)
 		}
-		c.live.survey.Outlasted = s.Outlasted()
-		c.live.survey.Deviates = s.Deviation() != ""
-		c.live.survey.Misplaced = c.saw.Misplaced(s.Injections[0].Due)
-		c.live.survey.Missed = s.Missed(append(s.work, rounds.WorkOn(acked, nil)...))
+		c.survey.Outlasted = s.Outlasted()
+		c.survey.Deviates = s.Deviation() != ""
+		c.survey.Misplaced = c.saw.Misplaced(s.Injections[0].Due)
+		c.survey.Missed = s.Missed(append(s.work, rounds.WorkOn(acked, nil)...))
 	}
 }
 
@@ -216,7 +213,7 @@ func (s *situation) checkReplicas() {
 // warmUp is enough for a group to form, and to commit its first offsets.
 const warmUp = 10 * time.Second
 
-func (c *Cluster) surveyOf(acked promise.Records) *testrun.Survey {
+func (c *live) surveyOf(acked promise.Records) *testrun.Survey {
 	x, records := &testrun.Survey{Timed: c.allowed > 0}, 0
 	if len(acked) > 0 {
 		first, last := acked[0], acked[len(acked)-1]

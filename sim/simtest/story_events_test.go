@@ -44,7 +44,7 @@ func gatherEvidence(t *testing.T, cfg Config, seed uint64, program func(*Cluster
 	var trace strings.Builder
 	rec, done := &recording.Recording{Plan: p}, make(chan struct{})
 	go func() { // a failed check may end its goroutine
-		c, opts := newCluster(r.Test, testrun.Attempt{Plan: p}, testrun.Hooks{}), rec.Options()
+		c, opts := newStepper(newCluster(r.Test, testrun.Attempt{Plan: p}, testrun.Hooks{})), rec.Options()
 		opts.Trace = &trace
 		c.open(testrun.Attempt{Plan: p}, opts)
 		defer func() {
@@ -54,7 +54,7 @@ func gatherEvidence(t *testing.T, cfg Config, seed uint64, program func(*Cluster
 			c.endThreads()
 			close(done)
 		}()
-		c.play(r.Function.(steppedFunction))
+		c.playStepped(r.Function.(steppedFunction))
 	}()
 	<-done
 	return append(traceEvents(trace.String(), rec), requestEvents(rec)...)

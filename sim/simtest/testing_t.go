@@ -34,12 +34,12 @@ func takeInRun(text string, isError bool) bool {
 }
 
 // takeInLive is the argument of divertMessages for a run of Live.
-func (c *Cluster) takeInLive(text string, isError bool) bool {
+func (c *live) takeInLive(text string, isError bool) bool {
 	if isError {
 		c.failedInT(text)
 	}
 	if isError && isInT("Fatal") {
-		c.live.stop()
+		c.halt()
 	}
 	return isError
 }
@@ -61,7 +61,7 @@ func (c *Cluster) failedWithoutMessage() {
 }
 
 // goexited is for a deferred call of the test function or of a service of Run, whose goroutine ends without Trial having ended it.
-func (c *Cluster) goexited() {
+func (c *stepper) goexited() {
 	if isInT("SkipNow") {
 		c.exit.skipped = true
 		gotest.SetField(c.test.TB, "skipped", reflect.ValueOf(false)) // other seeds may run

@@ -1,7 +1,6 @@
 package simtest
 
 import (
-	"errors"
 	"runtime"
 	"slices"
 	"sync/atomic"
@@ -18,7 +17,7 @@ import (
 // thread is the goroutine of a Process. It runs only between two events, while the goroutine of the simulation waits for it.
 // So the scheduler of Go has no choice, and the run is deterministic.
 type thread struct {
-	c       *Cluster
+	c       *stepper
 	replica *replica
 	host    *scripted.Process
 	began   time.Duration
@@ -38,10 +37,7 @@ type thread struct {
 	returned bool // its goroutine has ended
 }
 
-// errHalted ends the waits of the test function after a service has failed the test.
-var errHalted = errors.New("a service has ended the run")
-
-func (c *Cluster) newThread(r *replica, host *scripted.Process) *thread {
+func (c *stepper) newThread(r *replica, host *scripted.Process) *thread {
 	t := &thread{c: c, replica: r, host: host, began: c.Now()}
 	c.threads = append(c.threads, t)
 	r.trail.Restart()
@@ -251,7 +247,7 @@ func (c *Cluster) block(call string, done func() bool) {
 }
 
 // endThreads ends the goroutines of all processes. Their deferred calls run now, and can no longer change the outcome.
-func (c *Cluster) endThreads() {
+func (c *stepper) endThreads() {
 	for _, t := range c.threads {
 		if c.thread == nil && !t.returned {
 			t.dead = true

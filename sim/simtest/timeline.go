@@ -90,9 +90,7 @@ func (r *recorder) beforeCrash(c *Cluster, p plan.Plan) {
 		o.Result = run.Result{Verdict: run.Failed, Virtual: clock.Duration(max(at, r.Crash.At))}
 		r.write(c, p, &o)
 	}
-	if c.live != nil {
-		c.saw.Tap.OnResponse = r.event // a client may crash when it has received a frame
-	}
+	c.saw.Tap.OnResponse = r.event // a client may crash when it has received a frame
 }
 
 // sourceLine is the line of the test at the beginning of a failure.

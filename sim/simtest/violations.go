@@ -54,7 +54,7 @@ func (c *Cluster) stalledGoroutines(f *promise.Failure) []string {
 		return nil
 	}
 	machine := cmp.Or(why.Owes, f.Replica)
-	stacks := c.test.StacksBelow(c.mainGoroutine(machine))
+	stacks := c.test.StacksBelow(c.live.mainGoroutine(machine))
 	if len(stacks) == 0 || !c.stage.Up(machine) {
 		return nil
 	}

@@ -14,11 +14,11 @@ import (
 
 // beginRound schedules the round of an attempt. Its sudden kills have an injector of their own, because a run with random faults must
 // stay the same up to them.
-func (c *Cluster) beginRound(a testrun.Attempt) {
+func (c *live) beginRound(a testrun.Attempt) {
 	if round := a.Round.Announced(); len(round) > 0 {
 		c.beginSituation(round)
 	}
-	c.sudden.c, c.sudden.Stage, c.sudden.Host, c.saw.Aim = c, c.stage, &c.sudden, a.Window
+	c.sudden.c, c.sudden.Stage, c.sudden.Host, c.saw.Aim = c.Cluster, c.stage, &c.sudden, a.Window
 	if kills := xslices.Filter(a.Round, service.IsSudden); len(kills) > 0 {
 		c.sudden.replicas.Tap = c.saw.Tap
 		c.stage.OnFault(c.sudden.StruckSuddenly)
@@ -27,13 +27,10 @@ func (c *Cluster) beginRound(a testrun.Attempt) {
 }
 
 // exposed calls a wait for effects. After Calm a sudden kill may come only during such a wait, which also outlasts the recovery.
-func (c *Cluster) exposed(wait func() error) error {
+func (c *live) exposed(wait func() error) error {
 	shield := func(on bool) bool {
 		defer c.own()()
 		return c.sudden.Shield(on)
-	}
-	if c.live == nil {
-		return wait()
 	}
 	begun, was := c.Now(), shield(false)
 	err := wait()
@@ -54,15 +51,12 @@ func (c *Cluster) exposed(wait func() error) error {
 }
 
 // noteWindows adds those of a check that has passed. The caller owns the simulation.
-func (c *Cluster) noteWindows(b sequence.Comparison) {
-	if c.live == nil { // the tap does not see simulated clients
-		return
-	}
+func (c *live) noteWindows(b sequence.Comparison) {
 	e := promise.Exposure{MayHold: c.cfg.Faults.Kind() != service.Crashes, At: func(machine string, at time.Duration) (time.Duration, bool) {
 		since, ok := c.sudden.Exposed(at)
 		return since, ok && slices.Contains(b.Machines, machine)
 	}}
-	e.Ends = xslices.Map(c.live.ends, func(end processEnd) promise.ProcessEnd { return end.ProcessEnd })
+	e.Ends = xslices.Map(c.ends, func(end processEnd) promise.ProcessEnd { return end.ProcessEnd })
 	e.Survived = func(s promise.Survivor) { c.noteSurvivor(b.Name, s) }
 	redelivered := false
 	e.Redelivered = func() { redelivered = true }

@@ -89,7 +89,7 @@ func NewSteps(isCalm, isCrowded bool) *Steps {
 
 // Step records the step that the caller's caller is about to take.
 func (t *Trail) Step() {
-	var stack [12]uintptr // enough to tell steps apart that go through the same helper function
+	var stack [14]uintptr // enough to tell steps apart that go through the same helper function
 	runtime.Callers(3, stack[:])
 	t.from, t.afterPoll, t.to, t.InPoll = t.to, t.InPoll, maphash.Comparable(stepSeed, stack), false
 }
