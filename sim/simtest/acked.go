@@ -25,7 +25,7 @@ func (c *Cluster) acked(topics ...string) promise.Records {
 	for _, p := range c.untapped() {
 		for _, s := range p.sent {
 			if at, ok := p.ackedAt(s); ok && wanted(s.Topic) {
-				r := simulated(p, s)
+				r := simulated(s)
 				r.At = time.Duration(at)
 				out = append(out, r)
 			}
@@ -54,12 +54,13 @@ func (c *Cluster) everySent() promise.Records { return append(c.saw.Sent(), sent
 func sentBy(producers []*Producer) (out promise.Records) {
 	for _, p := range producers {
 		for _, s := range p.sent {
-			out = append(out, simulated(p, s))
+			out = append(out, simulated(s))
 		}
 	}
 	return out
 }
 
-func simulated(p *Producer, s *Sent) promise.Record {
+func simulated(s *Sent) promise.Record {
+	p := s.by
 	return ledger.OfProducer(p.p.Name(), p.required, s.at, s.s, s.txn.state())
 }

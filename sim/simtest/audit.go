@@ -105,7 +105,7 @@ func (c *Cluster) needsCommits(group string) bool {
 			last[p] = max(last[p], r.Offset)
 		}
 	}
-	stored := c.db.numbers()
+	stored := c.db.Numbers()
 	for _, offset := range last { // unordered: the result is the same
 		if !stored[offset] && !stored[offset+1] {
 			return true

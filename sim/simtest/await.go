@@ -80,7 +80,7 @@ func Up(nodes ...string) Condition {
 // Config.Limit passes first, the test fails and lists the conditions that were false.
 func (c *Cluster) Await(conds ...Condition) {
 	limit := c.limit()
-	if slices.ContainsFunc(conds, func(x Condition) bool { return x.group }) || c.clientFaults.begun {
+	if slices.ContainsFunc(conds, func(x Condition) bool { return x.group }) || c.clientFaults.Begun {
 		limit = c.limitForGroups()
 	}
 	c.await(limit, conds)

@@ -38,7 +38,7 @@ func (p *Producer) ackedAt(s *Sent) (at clock.Instant, ok bool) {
 // Sent is one record that was passed to a producer.
 type Sent struct {
 	Topic, Key, Value string
-	c                 *Cluster
+	by                *Producer
 	s                 *scripted.Sent
 	at                time.Duration // when it was sent
 	txn               *transaction  // nil without a transaction
@@ -107,7 +107,7 @@ func (p *Producer) send(topic string, partition int, key, value string) *Sent {
 func (p *Producer) add(topic, key, value string, s *scripted.Sent) *Sent {
 	at := time.Duration(p.c.stage.Now()) // during an event of the cluster, the clock of the goroutines may be ahead
 	p.c.noteStep()
-	m := &Sent{Topic: topic, Key: key, Value: value, c: p.c, at: at, s: s}
+	m := &Sent{Topic: topic, Key: key, Value: value, by: p, at: at, s: s}
 	p.sent = append(p.sent, m)
 	return m
 }
@@ -191,45 +191,45 @@ func (p *Producer) Settled() Condition {
 
 // Done reports whether the record has its final outcome: acknowledged, rejected (see Refused) or unknown.
 func (s *Sent) Done() bool {
-	defer s.c.own()()
+	defer s.by.c.own()()
 	return s.s.Done()
 }
 
 // Acked reports whether the record was acknowledged.
 func (s *Sent) Acked() bool {
-	defer s.c.own()()
+	defer s.by.c.own()()
 	return s.s.OK()
 }
 
 // Refused reports whether the record was certainly not written.
 func (s *Sent) Refused() bool {
-	defer s.c.own()()
+	defer s.by.c.own()()
 	return s.s.Outcome == history.Fail
 }
 
 // Unknown reports whether the record may or may not have been written, because no
 // response arrived.
 func (s *Sent) Unknown() bool {
-	defer s.c.own()()
+	defer s.by.c.own()()
 	return s.s.Outcome == history.Info
 }
 
 // Err returns the reason why the record was not acknowledged. It is nil if the record
 // was acknowledged or has no outcome yet.
 func (s *Sent) Err() error {
-	defer s.c.own()()
+	defer s.by.c.own()()
 	return s.s.Err
 }
 
 // Partition returns the partition of the record; -1 until it is chosen.
 func (s *Sent) Partition() int {
-	defer s.c.own()()
+	defer s.by.c.own()()
 	return int(s.s.Partition)
 }
 
 // Offset returns the offset of an acknowledged record; -1 if it is not known.
 func (s *Sent) Offset() int64 {
-	defer s.c.own()()
+	defer s.by.c.own()()
 	return s.s.Offset
 }
 

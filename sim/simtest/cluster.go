@@ -14,6 +14,8 @@ import (
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
+	"trial/sim/internal/fakedb"
+	"trial/sim/internal/faultphase"
 	"trial/sim/internal/sharedmem"
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/testrun"
@@ -61,13 +63,13 @@ type Cluster struct {
 	// waiting has the faults of the function with a trigger or an injection point: from their own texts to those of the function.
 	waiting map[string]string
 
-	db    database
+	db    fakedb.DB
 	probe *sharedmem.Probe // nil unless the run examines shared memory
 
 	noDeadline   bool // see service.Round.LiftsDeadline
 	onLinux      bool // service.ShortTCPTimeouts would change the TCP timeouts of this run
 	openEnded    bool // since Calm, a fault has had no known end, as that of Kill
-	clientFaults clientFaults
+	clientFaults faultphase.Clients
 
 	mu   sync.Mutex // guards the fields below
 	log  testrun.Journal

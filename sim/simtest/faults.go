@@ -48,9 +48,9 @@ func (c *Cluster) struck(f run.Struck) {
 	c.noteInstances(f)
 	if f.Skipped == "" && !f.Ended {
 		c.noteKill(f)
-		c.tell(f.At, c.injecting, c.clientFaults.occurred(f.Fault), f.Nodes, f.Fault)
+		c.tell(f.At, c.injecting, c.clientFaults.Occurred(f.Fault), f.Nodes, f.Fault)
 		c.saw.FollowSteps(func(x promise.FaultStep) { c.note(testrun.Note{Kind: testrun.NoteStep, Step: &x}) })
-		c.db.disconnect(f)
+		c.db.Disconnect(f)
 		c.noteTimeouts(f.Fault)
 	}
 	waited := waits(f.Fault)
@@ -62,7 +62,7 @@ func (c *Cluster) struck(f run.Struck) {
 	if f.Skipped != "" && c.injecting == 0 {
 		c.noteUninjected(c.waiting[f.Fault.String()])
 	}
-	if waited && !f.Ended && (c.clientFaults.begun || c.isBooked(f.Fault.String())) {
+	if waited && !f.Ended && (c.clientFaults.Begun || c.isBooked(f.Fault.String())) {
 		c.book(testrun.ClaimOf(testrun.OfFault, f.Fault.String(), f.Skipped == "" && !missed, neverCame))
 	}
 }
@@ -222,14 +222,14 @@ func (c *Cluster) Calm() {
 	}
 	c.awaitClientFaults()
 	c.judge(c.inject(0, func() error {
-		if c.openEnded, c.clientFaults.stopped = false, true; c.live != nil {
+		if c.openEnded, c.clientFaults.Stopped = false, true; c.live != nil {
 			c.live.given = givenFaults{}
 		}
 		run.RestartStopping(c.stage)
 		return c.stage.Calm()
 	}))
 	c.tellEnd(c.now(), "calm", nil)
-	c.db.reconnect()
+	c.db.Reconnect()
 	c.await(c.cfg.Limit, []Condition{{what: "a leader for every partition, and all replicas in sync", holds: func(*Cluster) bool { return c.stage.Ready() }, blame: impaired()}})
 	defer c.own()()
 	c.mu.Lock()

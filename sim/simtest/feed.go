@@ -121,12 +121,11 @@ func (f *feed) vary(v service.Variation) varied {
 	f.latest, f.left = f.left[0], f.left[1:]
 	f.p.due--
 	sent := f.p.p.SendSkewed(f.topic, -1, keyBytes(f.latest.key), []byte(f.latest.value), nil, v.Shift)
-	return varied{f.p, f.p.add(f.topic, f.latest.key, f.latest.value, sent), v}
+	return varied{f.p.add(f.topic, f.latest.key, f.latest.value, sent), v}
 }
 
 // varied is a record of a feed that a service may drop.
 type varied struct {
-	p    *Producer
 	sent *Sent
 	service.Variation
 }
@@ -148,7 +147,7 @@ func (c *Cluster) withoutVaried(all promise.Records) promise.Records {
 // tellVaried adds the varied records to the story of a broken promise.
 func (c *Cluster) tellVaried(f *promise.Failure) {
 	if s := c.situation; s != nil {
-		all := xslices.Map(s.varied, func(v varied) promise.Varied { return promise.Varied{Record: simulated(v.p, v.sent), How: v.How()} })
+		all := xslices.Map(s.varied, func(v varied) promise.Varied { return promise.Varied{Record: simulated(v.sent), How: v.How()} })
 		f.TellVaried(all, c.Now())
 	}
 }

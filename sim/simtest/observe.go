@@ -16,7 +16,7 @@ func (c *Cluster) observe() sequence.Run {
 	machines := machinesOf(c.hosted())
 	r := sequence.Run{Witness: c.saw, Now: c.Now(), Working: c.saw.FirstRecord(), Tested: machines, CommitLine: c.commitLine,
 		NoDeadline: c.noDeadline, Allowed: max(c.allowed, c.ownLimit()), Name: func(k promise.Kind) string { return string(k) },
-		Surroundings: promise.Check{Machines: machines, Sent: c.everySent, Transactions: c.db.committed(), RolledBack: c.db.rolledBack()}}
+		Surroundings: promise.Check{Machines: machines, Sent: c.everySent, Transactions: c.db.Committed(), RolledBack: c.db.RolledBack()}}
 	r.Exits, r.Surroundings.Crashes = c.exits()
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -27,7 +27,7 @@ func (c *Cluster) noteExits(s hosted) {
 		list = append(list, goprogram.CrashesInStops(p)...)
 	}
 	isJudged := len(list) > 0 && !c.Failed() // the simulation of a failed run may still go on
-	j := rounds.ExitJudge{Stage: c.stage, Machines: s.Machines(), HasStore: isJudged && c.db.callsOf(s.Machines()) > 0, AllowsCrashLoops: c.cfg.AllowCrashLoops}
+	j := rounds.ExitJudge{Stage: c.stage, Machines: s.Machines(), HasStore: isJudged && c.db.CallsOf(s.Machines()) > 0, AllowsCrashLoops: c.cfg.AllowCrashLoops}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if isJudged {

@@ -97,7 +97,7 @@ func (fn steppedFunction) Play(_ testing.TB, r *testrun.Test, a testrun.Attempt,
 			close(done)
 		}()
 		if plays {
-			c.clock = newRunClock(c)
+			c.startClock()
 			defer c.enterScope("", &c.scope)()
 			c.playStepped(fn)
 		}
@@ -124,7 +124,7 @@ func (c *stepper) playStepped(fn steppedFunction) {
 // open starts the simulation of a run of Run.
 func (c *stepper) open(a testrun.Attempt, opts run.RunOptions) {
 	var p plan.Plan
-	p, c.clientFaults.list = testconfig.SplitFaults(a.Plan)
+	p, c.clientFaults.List = testconfig.SplitFaults(a.Plan)
 	c.stage = run.Open(p, opts)
 	c.park()
 	run.TapClients(c.stage)
@@ -142,11 +142,11 @@ func (c *stepper) open(a testrun.Attempt, opts run.RunOptions) {
 
 // finish ends a run of Run.
 func (c *stepper) finish() testrun.Outcome {
-	o := testrun.Outcome{Panicked: c.exit.panicked, Aims: c.aims()}
+	o := testrun.Outcome{Panicked: c.exit.panicked}
 	if c.steps != nil {
-		o.Pairs = c.steps.Pairs
+		o.Aims, o.Pairs = c.aims(), c.steps.Pairs
 	}
-	if c.clientFaults.begun {
+	if c.clientFaults.Begun {
 		c.seen.Machines = len(run.Machines(c.stage))
 	}
 	c.halted = true

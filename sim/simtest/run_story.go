@@ -46,7 +46,7 @@ func (c *Cluster) lossToTell(rec *recording.Recording, leadsReport bool) (explai
 	for _, p := range c.producers {
 		for _, s := range p.sent {
 			rec.Contents[s.s.Record] = ledger.Content(s.Key, s.Value)
-			if r := simulated(p, s); c.found != nil && r.Place() == c.found.Record.Place() && r.Value == c.found.Record.Value {
+			if r := simulated(s); c.found != nil && r.Place() == c.found.Record.Place() && r.Value == c.found.Record.Value {
 				named = s.s.Record
 			}
 		}

@@ -16,6 +16,7 @@ import (
 	"trial/sim/internal/memory"
 	"trial/sim/internal/testrun"
 	"trial/sim/internal/usercode"
+	"trial/sim/internal/virtualtime"
 )
 
 // scope is the test function or a service's process in Run, with all goroutines that it starts. Through it, a call of time.Now,
@@ -115,4 +116,33 @@ func (c *stepper) awaitRun(done <-chan struct{}) (blocked *testrun.Outcome) {
 		}
 	}
 	return nil
+}
+
+var redirectClock = sync.OnceValue(func() bool { return virtualtime.Redirect(clockOfCaller) })
+
+// startClock gives virtual time to the test function and the services, if the platform allows that.
+func (c *stepper) startClock() {
+	if redirectClock() {
+		c.clock = virtualtime.New(c.Now, func() { c.noteRealClock("for a callback") })
+	}
+}
+
+// clockOfCaller returns nil if the calling goroutine gets real time.
+func clockOfCaller() *virtualtime.Clock {
+	s := currentScope()
+	switch {
+	case s == nil || s.c.clock == nil || s.machine == "" && s.c.cfg.Engine != nil: // another engine runs on the test's goroutine
+	case s.isMain():
+		return s.c.clock
+	default:
+		s.c.noteRealClock("on a goroutine that " + s.name() + " started")
+	}
+	return nil
+}
+
+// noteRealClock notes the first call of a run that has got real time.
+func (c *stepper) noteRealClock(how string) {
+	if c.realClock.Load() == nil {
+		c.realClock.CompareAndSwap(nil, virtualtime.GapOfCaller(c.test.Code, how))
+	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"trial/sim/internal/driver"
 	"trial/sim/internal/testrun"
+	"trial/sim/internal/virtualtime"
 )
 
 // inService returns the outcome of a run whose service calls main once.
@@ -121,10 +122,10 @@ func TestDirectCallsOfTheClockAreFoundWithoutARun(t *testing.T) {
 		t.Skip("unknown instructions")
 	}
 	r, _ := inService(t, func(*Cluster, *Process) {})
-	if gap := findRealClock(r.Code, func() { log.Print(uptime()) }); gap == nil || !strings.Contains(gap.Text, " calls time.Since ") {
+	if gap := virtualtime.FindGap(r.Code, func() { log.Print(uptime()) }); gap == nil || !strings.Contains(gap.Text, " calls time.Since ") {
 		t.Errorf("the gap is %v", gap)
 	}
-	if gap := findRealClock(r.Code, func(p *Process) { log.Print(); p.Sleep(1) }); gap != nil {
+	if gap := virtualtime.FindGap(r.Code, func(p *Process) { log.Print(); p.Sleep(1) }); gap != nil {
 		t.Errorf("the gap is %v", gap)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"trial/sim/bubble"
 	"trial/sim/cluster/scripted"
 	"trial/sim/internal/aiming"
+	"trial/sim/internal/virtualtime"
 )
 
 // Service runs your code on simulated clients. Each instance gets its own machine: Service("payments", 3, main) starts
@@ -50,9 +51,9 @@ func (c *Cluster) Service(name string, replicas int, main func(p *Process) error
 		s.machines = append(s.machines, m.name)
 	}
 	if c.services = append(c.services, s); stepper.clock == nil {
-		stepper.realClock.CompareAndSwap(nil, findRealClock(c.test.Code, main))
+		stepper.realClock.CompareAndSwap(nil, virtualtime.FindGap(c.test.Code, main))
 	}
-	c.beginClientFaults()
+	c.clientFaults.Begin()
 }
 
 // simulatedService is a service of Run.

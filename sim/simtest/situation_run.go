@@ -232,7 +232,7 @@ func (c *live) surveyOf(acked promise.Records) *testrun.Survey {
 		for _, calls := range rounds.Calls(c.stage, s.Machines, func(node string) string { return node }) {
 			s.Peers = append(s.Peers, service.NewPeer(calls.Peer, calls.Count, records))
 		}
-		if calls := c.db.callsOf(s.Machines); calls > 0 {
+		if calls := c.db.CallsOf(s.Machines); calls > 0 {
 			s.Transactions = service.NewPeer("", calls, records).Calls
 		}
 		if len(s.Machines) > 0 {

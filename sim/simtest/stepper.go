@@ -11,12 +11,13 @@ import (
 	"trial/faults"
 	"trial/internal/verdict"
 	"trial/sim/internal/aiming"
+	"trial/sim/internal/virtualtime"
 )
 
 // stepper is the scheduler of Run. The test function steps the simulation whenever it waits, and the services run between two events.
 type stepper struct {
 	*Cluster
-	clock     *runClock // nil if package time stays real
+	clock     *virtualtime.Clock // nil if package time stays real
 	realClock atomic.Pointer[verdict.Shortfall]
 	threads   []*thread
 	replicas  map[string]*replica
@@ -89,7 +90,7 @@ func (c *stepper) until(what string, limit time.Duration, cond func() bool) erro
 	return c.step(func() error {
 		return c.stage.Await(what, clock.Duration(limit), func() bool {
 			c.stepping = false // between two events the condition may poll
-			c.clock.fireTimers()
+			c.clock.FireTimers()
 			met := c.halted || cond()
 			c.stepping = true
 			return met
@@ -105,7 +106,7 @@ func (c *stepper) step(advance func() error) error {
 	c.stepping = true
 	err := advance()
 	c.stepping = false
-	c.clock.fireTimers()
+	c.clock.FireTimers()
 	return cmp.Or(c.ended(), err)
 }
 

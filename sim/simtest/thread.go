@@ -101,7 +101,7 @@ func (t *thread) Continue() {
 	if t.returned || c.halted || t.ready != nil && !t.ready() {
 		return
 	}
-	c.clock.fireTimers()
+	c.clock.FireTimers()
 	if !t.giveTurn() {
 		f, _ := t.scope.Load().frozen()
 		f.At, c.halted = c.now(), true

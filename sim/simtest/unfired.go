@@ -26,8 +26,8 @@ func (c *Cluster) noteUnfired() {
 	for _, s := range run.Unfired(c.stage) {
 		c.seen.Unfired[testrun.FaultKey(s.Fault)] = s.Skipped
 	}
-	if !c.clientFaults.begun {
-		for _, f := range c.clientFaults.list {
+	if !c.clientFaults.Begun {
+		for _, f := range c.clientFaults.List {
 			c.seen.Unfired[testrun.FaultKey(f)] = "no service had started"
 		}
 	}

@@ -1,4 +1,4 @@
-package simtest
+package faultphase
 
 import (
 	"slices"
@@ -12,17 +12,17 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/internal/testrun"
 )
 
 // faultPhases repeats a seed's random faults for work that their first phase missed: work that begins late, comes in bursts or
 // lasts long. Work is a new input record, or the first delivery of a record to a service. Retries, redeliveries and outputs
 // don't count, because faults cause them, and would then never end.
 type faultPhases struct {
-	c      *Cluster
-	faults faults.Schedule // of one phase
-	length clock.Duration
-	pauses *engine.Stream
+	clients  *Clients
+	onRepeat func(faults.Schedule)
+	faults   faults.Schedule // of one phase
+	length   clock.Duration
+	pauses   *engine.Stream
 
 	began, ends clock.Instant // the latest phase
 	resumes     clock.Instant // the earliest next phase for steady work; the pause lets the test's waits succeed
@@ -43,18 +43,16 @@ type topicUse struct {
 // burstGap is the idle time after which further input counts as a new burst.
 const burstGap = 10 * clock.Second
 
-// followWork starts to watch the clients, if the faults of the attempt repeat.
-func (c *Cluster) followWork(a testrun.Attempt) {
-	if !a.RepeatsFaults {
-		return
-	}
-	x := &faultPhases{c: c, length: a.Plan.For, pauses: engine.NewStream(a.Plan.Seed, "simtest/fault-phases"),
+// Follow repeats the faults of a plan for the work of the simulated clients, and in Live for that which the tap sees. onRepeat gets each
+// further phase.
+func (x *Clients) Follow(p plan.Plan, tapped *history.History, onRepeat func(faults.Schedule)) {
+	phases := &faultPhases{clients: x, onRepeat: onRepeat, length: p.For, pauses: engine.NewStream(p.Seed, "simtest/fault-phases"),
 		consumers: map[int32]bool{}, services: map[int32]string{}, next: map[topicUse]map[int32]int64{}}
-	x.faults = xslices.Filter(a.Plan.Faults, func(f faults.Fault) bool { return !f.Anchored() && f.At < clock.Instant(x.length) })
-	x.begin(0)
-	x.watch(run.ClusterOf(c.stage).History)
-	if c.live != nil { // only the tap sees real clients
-		x.watch(&c.saw.Tap.History)
+	phases.faults = xslices.Filter(p.Faults, func(f faults.Fault) bool { return !f.Anchored() && f.At < clock.Instant(p.For) })
+	phases.begin(0)
+	phases.watch(run.ClusterOf(x.Stage).History)
+	if x.Config.Live {
+		phases.watch(tapped)
 	}
 }
 
@@ -73,9 +71,9 @@ func (x *faultPhases) watch(h *history.History) {
 // moved handles an input record or a delivery. The first use of a topic begins a burst, too.
 func (x *faultPhases) moved(e *history.Event) {
 	if x.services[e.Client] == "" {
-		x.services[e.Client] = promise.ServiceOf(x.c.stage.NodeName(engine.NodeID(e.Client)))
+		x.services[e.Client] = promise.ServiceOf(x.clients.Stage.NodeName(engine.NodeID(e.Client)))
 	}
-	now, use := x.c.stage.Now(), topicUse{x.services[e.Client], e.Kind, e.Topic}
+	now, use := x.clients.Stage.Now(), topicUse{x.services[e.Client], e.Kind, e.Topic}
 	next, isKnown := x.next[use]
 	if !isKnown {
 		next = map[int32]int64{}
@@ -86,7 +84,7 @@ func (x *faultPhases) moved(e *history.Event) {
 	if !isSend {
 		x.consumers[e.Client], next[e.Partition] = true, max(next[e.Partition], e.Offset+1)
 	}
-	if isNew && !x.c.clientFaults.calmed || !isKnown { // Calm waits for the faults to end, and a service may send for ever
+	if isNew && !x.clients.Calmed || !isKnown { // Calm waits for the faults to end, and a service may send for ever
 		x.worked(now, !isKnown || isSend && now >= x.lastWork.Add(burstGap))
 	}
 }
@@ -114,29 +112,29 @@ func (x *faultPhases) begin(at clock.Instant) {
 
 // repeat schedules a phase whose first faults can strike at a given time.
 func (x *faultPhases) repeat(at clock.Instant) {
-	c, clients := x.c, &x.c.clientFaults
+	clients := x.clients
 	x.begin(at.Add(-plan.FaultsFrom)) // the cluster has already formed
 	// A group needs a session timeout to recover from one fault of a service, so these would pile up if each phase had them.
 	missedWork := x.missed(clients.scheduled, x.firstWork)
-	hitsServices := missedWork || at >= max(clients.until, clients.scheduled).Add(clock.Duration(unstableRest))
+	hitsServices := missedWork || at >= max(clients.Until, clients.scheduled).Add(clock.Duration(UnstableRest))
 	var absolute, ofClients faults.Schedule
 	for _, f := range x.faults {
 		switch {
 		case service.HitsService(f) && !hitsServices:
-		case c.live != nil || !service.HitsService(f):
+		case clients.Config.Live || !service.HitsService(f):
 			f.At = max(x.began.Add(clock.Duration(f.At)), at)
 			absolute = append(absolute, f)
-		case clients.begun && !(missedWork && f.Request.When != ""): // those are still waiting for their injection point
-			f.At = f.At.Add(clock.Ms(at.Sub(clients.origin).Ms() + 1))
+		case clients.Begun && !(missedWork && f.Request.When != ""): // those are still waiting for their injection point
+			f.At = f.At.Add(clock.Ms(at.Sub(clients.Origin).Ms() + 1))
 			ofClients = append(ofClients, f)
 		}
 	}
-	if !run.ExtendFaults(c.stage, absolute, x.ends) {
+	if !run.ExtendFaults(clients.Stage, absolute, x.ends) {
 		return
 	}
-	c.scheduleClientFaults(ofClients)
+	clients.schedule(ofClients)
 	if hitsServices {
 		clients.scheduled = at
 	}
-	c.note(testrun.Note{Kind: testrun.NotePhase, Faults: xslices.Map(slices.Concat(absolute, ofClients), service.WithTime)})
+	x.onRepeat(slices.Concat(absolute, ofClients))
 }

@@ -1,4 +1,4 @@
-package simtest
+package virtualtime
 
 import (
 	"cmp"
@@ -24,11 +24,8 @@ import (
 	"trial/sim/internal/usercode"
 )
 
-// In Run, package time gives virtual time to the test function and the services, wherever they call it. Its calls into the runtime
-// are redirected to the functions in this file, which pass on those of all other goroutines. A testing/synctest bubble can't do
-// that job: it crashes the process once one of its timers or channels is used outside, as when t.Context ends.
-
 var (
+	findClock      atomic.Pointer[func() *Clock]
 	realNow        atomic.Pointer[func() (sec int64, nsec int32, mono int64)]
 	realNano       atomic.Pointer[func() int64]
 	realNewTimer   atomic.Pointer[func(when, period int64, f func(any, uintptr, int64), arg any, channel unsafe.Pointer) *time.Timer]
@@ -36,21 +33,26 @@ var (
 	realResetTimer atomic.Pointer[func(t *time.Timer, when, period int64) bool]
 )
 
-// redirectClock reports whether the platform allows that.
-var redirectClock = sync.OnceValue(func() bool {
+// Redirect makes package time ask ofCaller for the clock of each goroutine, where nil means real time. It reports whether the platform
+// allows that. Call it only once.
+func Redirect(ofCaller func() *Clock) bool {
+	findClock.Store(&ofCaller)
 	timers, resets := []any{time.NewTimer, time.NewTicker, time.AfterFunc}, []any{(*time.Timer).Reset, (*time.Ticker).Reset}
 	return process.Redirect("time.runtimeNow", clockNow, &realNow, time.Now) &&
 		process.Redirect("time.runtimeNano", clockNano, &realNano, slices.Concat([]any{time.Since, time.Until}, timers, resets)...) &&
 		process.Redirect("time.newTimer", clockNewTimer, &realNewTimer, timers...) &&
 		process.Redirect("time.resetTimer", clockResetTimer, &realResetTimer, resets...) &&
 		process.Redirect("context.(*cancelCtx).propagateCancel", clockAfterFunc, &realPropagate, context.AfterFunc)
-})
+}
+
+func clockOfCaller() *Clock { return (*findClock.Load())() }
 
 func nanotime() int64 { return (*realNano.Load())() }
 
-// runClock is package time for one run.
-type runClock struct {
-	c *stepper
+// Clock is package time for one run.
+type Clock struct {
+	now        func() time.Duration
+	onCallback func() // is told of a callback that gets real time
 	// origin is the real monotonic time at the start of the run, so that time.Since also works for a Time from before it.
 	origin int64
 	timers []timer // in the order in which they are due
@@ -63,34 +65,19 @@ type timer struct {
 	expire       func() // of a context; nil if the timer has a channel
 }
 
-func newRunClock(c *stepper) *runClock {
-	if !redirectClock() {
-		return nil
-	}
-	return &runClock{c: c, origin: nanotime()}
+// New returns the clock of a run that begins now. Redirect must have succeeded.
+func New(now func() time.Duration, onCallback func()) *Clock {
+	return &Clock{now: now, onCallback: onCallback, origin: nanotime()}
 }
 
-func (k *runClock) nano() int64 { return k.origin + int64(k.c.Now()) }
-
-// clockOfCaller returns nil if the calling goroutine gets real time.
-func clockOfCaller() *runClock {
-	s := currentScope()
-	switch {
-	case s == nil || s.c.clock == nil || s.machine == "" && s.c.cfg.Engine != nil: // another engine runs on the test's goroutine
-	case s.isMain():
-		return s.c.clock
-	default:
-		s.c.noteRealClock("on a goroutine that " + s.name() + " started")
-	}
-	return nil
-}
+func (k *Clock) nano() int64 { return k.origin + int64(k.now()) }
 
 func clockNow() (sec int64, nsec int32, mono int64) {
 	k := clockOfCaller()
 	if k == nil {
 		return (*realNow.Load())()
 	}
-	wall := time.UnixMilli(sim.DefaultEpochMs).Add(k.c.Now())
+	wall := time.UnixMilli(sim.DefaultEpochMs).Add(k.now())
 	return wall.Unix(), int32(wall.Nanosecond()), k.nano()
 }
 
@@ -128,7 +115,7 @@ func nameOf(function any) string {
 }
 
 // realWhen converts a virtual deadline. So code that blocks on a timer, which stops virtual time, continues after the real delay.
-func (k *runClock) realWhen(when int64) int64 {
+func (k *Clock) realWhen(when int64) int64 {
 	if k == nil {
 		return when
 	}
@@ -137,19 +124,19 @@ func (k *runClock) realWhen(when int64) int64 {
 }
 
 // follow lets a timer fire in virtual time. That isn't possible for time.AfterFunc, whose callback needs a goroutine.
-func (k *runClock) follow(t timer, isPossible bool) {
+func (k *Clock) follow(t timer, isPossible bool) {
 	switch {
 	case k == nil:
 	case isPossible:
 		k.timers = slices.DeleteFunc(k.timers, func(old timer) bool { return old.Timer == t.Timer })
 		k.timers = slices.Insert(k.timers, sort.Search(len(k.timers), func(i int) bool { return k.timers[i].when > t.when }), t)
 	default:
-		k.c.noteRealClock("for a callback")
+		k.onCallback()
 	}
 }
 
-// fireTimers precedes the user's code whenever virtual time may have passed.
-func (k *runClock) fireTimers() {
+// FireTimers precedes the user's code whenever virtual time may have passed. It accepts nil.
+func (k *Clock) FireTimers() {
 	for k != nil && len(k.timers) > 0 && k.timers[0].when <= k.nano() {
 		t := k.timers[0]
 		if k.timers = k.timers[1:]; !t.Stop() {
@@ -176,28 +163,26 @@ func realClockGap(at, callee, how string) verdict.Shortfall {
 		"and waits take no time for that code. Use Cluster.Now and Process.Sleep, or simtest.Live", at, callee, how)}
 }
 
-// noteRealClock notes the first such call of a run, unless the standard library has made it, as for a log line.
-func (c *stepper) noteRealClock(how string) {
-	if c.realClock.Load() != nil {
-		return
-	}
-	r := c.test
+// GapOfCaller returns the coverage gap for the present call, which gets real time. It returns nil if the standard library has made it,
+// as for a log line.
+func GapOfCaller(code usercode.Code, how string) *verdict.Shortfall {
 	caller := xslices.Find(usercode.Callers(), func(f *usercode.Frame) bool {
-		return !r.IsHarness(*f) && usercode.PackagePath(f.Fn) != "time" && usercode.PackagePath(f.Fn) != "context"
+		return !code.IsHarness(*f) && usercode.PackagePath(f.Fn) != "time" && usercode.PackagePath(f.Fn) != "context"
 	})
-	if caller != nil && r.OriginOf(caller.Fn, caller.File) >= memory.Library {
-		at, callee := r.CallOfUser()
-		c.realClock.CompareAndSwap(nil, new(realClockGap(at, callee, how)))
+	if caller == nil || code.OriginOf(caller.Fn, caller.File) < memory.Library {
+		return nil
 	}
+	at, callee := code.CallOfUser()
+	return new(realClockGap(at, callee, how))
 }
 
 var clockReaders = []string{"time.Now", "time.Since", "time.Until", "time.NewTimer", "time.NewTicker", "time.After", "time.AfterFunc", "time.Tick",
 	"context.WithTimeout", "context.WithTimeoutCause", "context.WithDeadline", "context.WithDeadlineCause"}
 
-var clockCalls sync.Map // the results of findRealClock
+var clockCalls sync.Map // the results of FindGap
 
-// findRealClock is for platforms where the clock stays real. It follows the direct calls of a service through the user's code.
-func findRealClock(r usercode.Code, main any) *verdict.Shortfall {
+// FindGap is for platforms where the clock stays real. It follows the direct calls of a service through the user's code.
+func FindGap(r usercode.Code, main any) *verdict.Shortfall {
 	key := reflect.ValueOf(main).Pointer()
 	gap, known := clockCalls.Load(key)
 	if known {
