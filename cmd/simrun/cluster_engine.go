@@ -110,5 +110,5 @@ func (t *clusterTrial) sayEngine() {
 		}
 	}
 	t.out.Say(0, "The verdicts are from "+t.cluster.engine+", under a light load.")
-	printEngineLimits(t.out, notes, t.onEngine[t.questions[0].Key].Unchecked)
+	show(t.out, 0, limitLines(notes, t.onEngine[t.questions[0].Key].Unchecked))
 }

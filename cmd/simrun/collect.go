@@ -162,3 +162,12 @@ func times(n int, what string) string {
 	}
 	return group(int64(n)) + " " + what + "s"
 }
+
+// group formats 81204 as 81,204.
+func group(n int64) string {
+	s := fmt.Sprint(n)
+	for i := len(s) - 3; i > 0; i -= 3 {
+		s = s[:i] + "," + s[i:]
+	}
+	return s
+}

@@ -181,7 +181,7 @@ func (c *comparison) print(out *cli.Screen) {
 		for _, f := range s.Skipped {
 			out.Say(8, "skipped: "+f)
 		}
-		if printEngineLimits(out, s.Notes, s.Unchecked); s.Logs != "" {
+		if show(out, 0, limitLines(s.Notes, s.Unchecked)); s.Logs != "" {
 			out.Say(8, "logs: "+s.Logs)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"trial/internal/brokers/enginefile"
 	"trial/internal/cli"
 	"trial/internal/phrase"
+	"trial/internal/report"
 	"trial/internal/report/failure"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -64,20 +65,15 @@ func replayFile(file string, e *plan.Engine) string {
 func printEngineOf(s *cli.Screen, r *run.Result) {
 	if e := r.Plan.Engine; e != nil {
 		s.Say(8, "engine: "+e.Name)
-		printEngineLimits(s, r.Notes, r.Unchecked)
-		printDifferences(s, r)
-		printLogs(s, "", r)
+		show(s, 0, append(tallyOf(r).engineLines(true), logLines(r)...))
 	}
 }
 
-// printEngineLimits prints what the verdict on another engine does not cover.
-func printEngineLimits(s *cli.Screen, notes, unchecked []string) {
-	for _, note := range notes {
-		s.Say(8, "note: "+note)
-	}
-	if unchecked != nil {
-		s.Say(8, "not checked on this engine: "+phrase.Ranges(unchecked))
-	}
+// limitLines says what the verdict on another engine does not cover.
+func limitLines(notes, unchecked []string) (l report.Lines) {
+	l.Add("note", notes...)
+	l.Add("not checked on this engine", phrase.Ranges(unchecked))
+	return l
 }
 
 // defaultLogs is the directory for the plans and logs of failed runs.
@@ -92,14 +88,15 @@ func saveLogs(root string, r *run.Result) (string, error) {
 	return dir, nil
 }
 
-// printLogs saves the logs of a run on another engine, and prints where they are.
-func printLogs(s *cli.Screen, indent string, r *run.Result) {
+// logLines saves the logs of a run on another engine, and says where they are.
+func logLines(r *run.Result) (l report.Lines) {
 	if r.Logs == nil {
-		return
+		return nil
 	}
 	if dir, err := saveLogs(defaultLogs, r); err != nil {
-		s.Say(8, indent+err.Error())
+		l.Add("", err.Error())
 	} else {
-		s.Say(8, indent+"logs: "+dir)
+		l.Add("logs", dir)
 	}
+	return l
 }

@@ -169,7 +169,7 @@ func (r *huntReport) Found(f *hunt.Failure) {
 		return
 	}
 	r.progress.Clear()
-	when := fmt.Sprintf("after %d runs", f.Runs)
+	when := "after " + times(f.Runs, "run")
 	if f.Known {
 		when = "again"
 	}
@@ -207,8 +207,7 @@ func (r *huntReport) Shrunk(f *hunt.Failure) {
 	}
 	r.progress.Clear()
 	if f.Report != nil {
-		o := shrunkJSON{Replay: replayOf(f), Accept: newFailureJSON(f).Accept, Logs: f.Logs, text: f.Report.Brief()}
-		o.print(r.screen)
+		show(r.screen, 2, shrunkJSON{Replay: replayOf(f), Accept: newFailureJSON(f).Accept, Logs: f.Logs}.lines(f.Report.Brief()))
 		return
 	}
 	if f.Shrunk == nil {
@@ -285,7 +284,7 @@ func (r *huntReport) summary(interrupted bool) {
 		}
 	}
 	printFeatures(w, h.Broken)
-	fmt.Fprint(w.W, h.Summary.Text())
+	show(w, 0, h.Summary.Lines(true))
 	w.Say(0, "")
 	if h.Before > 0 {
 		w.Say(0, fmt.Sprintf("The hunt resumed from %s saved by earlier hunts.", times(h.Before, "plan")))

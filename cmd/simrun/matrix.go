@@ -301,7 +301,7 @@ func (m *matrixCommand) print(out *cli.Screen, t *matrix.Table, cells []matrix.C
 	out.Say(0, fmt.Sprintf("\nEach cell is the worst of %s.", times(m.seeds, "seed"))+
 		runsBehind(matrix.Safe, m.seeds, xslices.Map(safe, func(c matrix.Cell) int { return c.Aimed })))
 	out.Say(0, "\n"+assumptionsText("Assumptions, and [the columns that depend on them]:", t.Assumptions, out.Width))
-	printEngineLimits(out, nil, run.Unchecked(m.engine))
+	show(out, 0, limitLines(nil, run.Unchecked(m.engine)))
 	m.printReasons(out, cells)
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,6 +15,7 @@ import (
 	"trial/engine"
 	"trial/internal/cli"
 	"trial/internal/lessgc"
+	"trial/internal/report"
 	"trial/internal/report/explain"
 	"trial/internal/report/failure"
 	"trial/internal/report/recording"
@@ -137,98 +139,74 @@ func describe(w io.Writer, r run.Result, stories string, verbose, isWritten bool
 	if err := checkStallOfPlan(&r); err != nil {
 		return err
 	}
-	out := cli.NewScreen(w)
-	if stories != "" && !verbose {
-		describeByStories(out, &r, stories, isWritten)
-		return cli.ErrVerdict
-	}
+	out, p, t := cli.NewScreen(w), &r.Plan, tallyOf(&r)
+	isBrief, isLoss := stories != "" && !verbose, r.First() == run.LossRule
 	if verbose {
-		out.Plan(r.Plan.String() + "\n")
-	} else {
-		p := &r.Plan
-		out.Say(4, fmt.Sprintf("%s\nseed %s, scenario %s, mode %s, %s; -v prints the plan",
-			out.Verdict(headline(&r)), shortSeed(p.Seed), p.Scenario, p.Mode, times(len(p.Faults), "fault")))
+		out.Plan(p.String() + "\n")
+	} else if !isBrief || isLoss { // the story of any other failure begins with its rule
+		out.Say(4, out.Verdict(headline(&r)))
 	}
-	out.Say(4, fmt.Sprintf("hash %s, %s events, %v virtual", plan.SeedString(r.Hash), group(r.Events), r.Virtual))
-	out.Say(4, acknowledged(&r))
-	for _, x := range r.Restricted {
-		out.Say(8, "    "+x.String())
+	var l report.Lines
+	if isBrief {
+		l.AddVerbatim("", stories)
 	}
-	printMissed(out, r.Missed, verbose || isWritten)
-	for _, u := range r.Undone {
-		out.Say(8, "    not done before the end of the fault phase: "+u)
+	if !verbose {
+		l.Add("", fmt.Sprintf("seed %s, scenario %s, mode %s, %s; -v prints more", shortSeed(p.Seed), p.Scenario, p.Mode, times(len(p.Faults), "fault")))
 	}
-	for _, a := range r.Allowed {
-		out.Say(8, fmt.Sprintf("    %d %s, case %s: %s", a.Count, a.What, a.Case, a.Sentence))
+	l.Add("", fmt.Sprintf("hash %s, %s events, %v virtual", plan.SeedString(r.Hash), group(r.Events), r.Virtual), acknowledged(&r))
+	if verbose || isWritten {
+		l.Add("skipped", r.Missed...)
+	} else if n := len(r.Missed); n > 0 && !isBrief { // a seed generates many that the fault budget skips
+		l.Add("skipped", times(n, "fault"))
 	}
-	for _, l := range r.Ledger {
-		out.Say(8, "    allowed loss, "+l)
+	if !isBrief {
+		l = slices.Concat(l, allowedLines(&r), t.waiverLines())
 	}
-	if rules := r.LogStates.Suspended(); rules != nil {
-		out.Say(8, fmt.Sprintf("    %v, so these rules were not checked to the end: %s", r.LogStates, strings.Join(rules, " ")))
+	l = slices.Concat(l, t.engineLines(!isBrief), logLines(&r), t.durabilityLines())
+	if !isBrief {
+		l = append(l, violationLines(&r, stories)...)
 	}
-	printExcused(out, "    ", r.Excused)
-	if rules := checkedNothing(&r); rules != nil {
-		out.Say(8, "    rules that checked nothing: "+strings.Join(rules, " "))
+	show(out, 0, l)
+	if !isBrief || !isLoss { // the story of a loss has told it
+		out.Say(4, out.Verdict(r.Sentence()))
 	}
-	printEngineLimits(out, r.Notes, r.Unchecked)
-	printDifferences(out, &r)
-	printLogs(out, "", &r)
-	if r.Plan.Mode == plan.Lossless {
-		var d durability
-		d.add(&r)
-		d.print(out, "", r.Failed())
-	}
-	for _, v := range r.Violations {
-		out.Say(4, fmt.Sprintf("%s at %v: %s", checks.RuleTitle(v.Rule), v.At, v.Reason))
-		for _, e := range v.Events {
-			out.Say(8, "    "+e)
-		}
-		if v.Repeats > 0 {
-			out.Say(8, fmt.Sprintf("    and %d more of this kind", v.Repeats))
-		}
-	}
-	if stories != "" {
-		fmt.Fprint(out.W, "\n", stories, "\n")
-	}
-	out.Say(4, out.Verdict(r.Sentence()))
 	if r.Failed() {
 		return cli.ErrVerdict
 	}
 	return nil
 }
 
-// describeByStories prints a failure whose stories tell what happened.
-func describeByStories(out *cli.Screen, r *run.Result, stories string, isWritten bool) {
-	isLoss := r.First() == run.LossRule
-	if isLoss {
-		out.Say(4, out.Verdict(headline(r)))
+// allowedLines returns what has gone wrong in a run without failing it.
+func allowedLines(r *run.Result) (l report.Lines) {
+	if r.Lost+r.Duplicated > 0 {
+		l.Add("", fmt.Sprintf("%d lost and %d duplicated within what Kafka allows", r.Lost, r.Duplicated))
 	}
-	fmt.Fprint(out.W, stories)
-	out.Say(4, fmt.Sprintf("hash %s, %s records acknowledged; -v prints more", plan.SeedString(r.Hash), group(r.Acked)))
-	if isWritten {
-		printMissed(out, r.Missed, true)
+	for _, a := range r.Allowed {
+		l.Add("allowed", fmt.Sprintf("%d %s, case %s: %s", a.Count, a.What, a.Case, a.Sentence))
 	}
-	_, notes := splitNotes(r.Notes)
-	printEngineLimits(out, notes, nil)
-	printLogs(out, "", r)
-	if isLoss { // the story has told it
-		printUnsafe(out, "", r.Risks)
-	} else {
-		out.Say(4, out.Verdict(r.Sentence()))
+	l.Add("allowed loss", r.Ledger...)
+	for _, x := range r.Restricted {
+		l.Add("", x.String())
 	}
+	l.Add("not done before the end of the fault phase", r.Undone...)
+	if rules := r.LogStates.Suspended(); rules != nil {
+		l.Add("", fmt.Sprintf("%v, so these rules were not checked to the end: %s", r.LogStates, strings.Join(rules, " ")))
+	}
+	return l
 }
 
-// printMissed prints the faults and actions that had no effect, or only their number. A seed generates many that the
-// fault budget skips.
-func printMissed(out *cli.Screen, missed []string, inFull bool) {
-	if !inFull && len(missed) > 0 {
-		out.Say(8, "    skipped: "+times(len(missed), "fault")+", which -v lists")
-		return
+func violationLines(r *run.Result, stories string) (l report.Lines) {
+	for _, v := range r.Violations {
+		l.Add("", fmt.Sprintf("%s at %v: %s", checks.RuleTitle(v.Rule), v.At, v.Reason))
+		l.AddIndented(v.Events...)
+		if v.Repeats > 0 {
+			l.AddIndented(fmt.Sprintf("and %d more of this kind", v.Repeats))
+		}
 	}
-	for _, m := range missed {
-		out.Say(8, "    skipped: "+m)
+	if stories != "" {
+		l.AddVerbatim("", "\n"+stories+"\n")
 	}
+	return l
 }
 
 func newScenarios() *cobra.Command {

@@ -27,19 +27,16 @@ func TestAPassIsBriefAndClaimsOnlyWhatRan(t *testing.T) {
 }
 
 func TestABriefPassKeepsItsLimits(t *testing.T) {
-	var out strings.Builder
-	r := textReport{out: cli.NewScreen(&out), losses: []lossCause{{of: checks.CaseAcksOne, lost: 3}}}
-	result := run.Result{Verdict: run.Pass, Notes: []string{"left out: lost disks: no store", "a broker was killed"}}
+	result := run.Result{Losses: []run.LossLine{{Case: checks.CaseAcksOne, Lost: 3}}, Notes: []string{"left out: lost disks: no store", "a broker was killed"}}
 	result.Excused = checks.Excused{"uncommitted-decision": {"T9": 1, "T8": 1}, "T": {"T2": 1, "T8": 2}}
 	result.LogStates[checks.GroupLog] = checks.Shortened
-	r.add(&result)
-	r.end(0)
+	out := summaryOf(false, result)
 	for _, want := range []string{
 		"left out: lost disks", "note: a broker was killed", "3 records lost by acks=1",
-		"weaknesses of Kafka: transactions, exactly-once, broker invariants", "internal logs: consumer groups",
+		"internal logs: transactions, exactly-once, consumer groups, broker invariants",
 	} {
-		if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
-			t.Errorf("no %q in:\n%s", want, &out)
+		if !strings.Contains(out, want) {
+			t.Errorf("no %q in:\n%s", want, out)
 		}
 	}
 }

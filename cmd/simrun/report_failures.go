@@ -3,16 +3,21 @@ package main
 import (
 	"context"
 	"fmt"
+	"io"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"trial/internal/cli"
 	"trial/internal/escape"
+	"trial/internal/report"
 	"trial/internal/report/failure"
+	"trial/internal/report/recording"
 	"trial/internal/service/baseline"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/shrink"
 )
 
 // shrunkJSON is one kind of failure of a described engine. Its field names must not change.
@@ -26,8 +31,6 @@ type shrunkJSON struct {
 	Replay string   `json:"replay,omitempty"`
 	Accept string   `json:"accept,omitempty"`
 	Error  string   `json:"error,omitempty"` // why files are missing
-
-	text string
 }
 
 // shrinkFailures shrinks each kind of failure of a described engine. After an interruption each one ends with its best plan.
@@ -37,7 +40,7 @@ func shrinkFailures(ctx context.Context, sum *failure.Summary, within time.Durat
 
 func saveFailure(r *failure.Report) shrunkJSON {
 	v := r.Result.Violations[0]
-	o := shrunkJSON{Rule: v.Rule, Kind: v.Kind(), Seeds: xslices.Map(r.Seeds, plan.SeedString), Story: r.Story, Plan: r.Plan.String(), text: r.Text()}
+	o := shrunkJSON{Rule: v.Rule, Kind: v.Kind(), Seeds: xslices.Map(r.Seeds, plan.SeedString), Story: r.Story, Plan: r.Plan.String()}
 	dir, err := saveLogs(defaultLogs, &r.Result)
 	if err == nil {
 		o.Logs, o.Replay = dir, replayFile(filepath.Join(dir, "run.plan"), r.Plan.Engine)
@@ -58,22 +61,83 @@ func acceptLine(r interface{ Offer(string) (string, error) }) (string, error) {
 	return cli.Command("simrun " + escape.ShellLine([]string{"accept", file, baseline.ReasonPlaceholder})), nil
 }
 
-func (o *shrunkJSON) print(s *cli.Screen) {
-	fmt.Fprint(s.W, "\n", o.text)
+// lines returns a story, and then the commands and the files of its failure. Without files they have the plan.
+func (o shrunkJSON) lines(story string) (l report.Lines) {
+	l.AddVerbatim("", "\n"+story)
 	if o.Error != "" {
-		s.Say(4, "  "+o.Error)
-		s.Plan(o.Plan)
-		return
+		l.Add("", o.Error)
+		l.AddVerbatim("", o.Plan)
+		return l
 	}
-	s.Command(2, "replay", o.Replay)
-	if o.Accept != "" {
-		s.Command(2, "accept", o.Accept)
-	}
-	s.Say(8, "  logs: "+o.Logs)
+	l.AddVerbatim("replay", o.Replay)
+	l.AddVerbatim("accept", o.Accept)
+	l.Add("logs", o.Logs)
+	return l
 }
 
-// printDifferences prints what does not fail the run of a described engine.
-func printDifferences(s *cli.Screen, r *run.Result) {
-	sum := failure.Of(r)
-	fmt.Fprint(s.W, sum.Text())
+const (
+	// reportBudget limits the runs that simplify faults and remove clients. Single faults are removed beyond it.
+	reportBudget = 200
+	// mostFaultLines limits the faults that are listed after an interruption.
+	mostFaultLines = 10
+)
+
+// explainShrunk shrinks and explains a violation on Trial's own engine. After an interruption it uses the best plan so far.
+func explainShrunk(ctx context.Context, found *run.Result, progress io.Writer) (l report.Lines) {
+	stop := func() bool { return ctx.Err() != nil }
+	watch := cli.StartProgress(progress, 0, "runs")
+	defer watch.End()
+	watch.Does("shrinking seed " + shortSeed(found.Plan.Seed) + ", Ctrl-C prints the report at once")
+	p, small, _ := shrink.Plan(found.Plan, shrink.Options{Budget: reportBudget, Minimal: true, KeepTimes: true, Stop: stop,
+		Progress: func(used int, best plan.Plan) {
+			watch.Set(used, fmt.Sprintf("%d of %d faults left", len(best.Faults), len(found.Plan.Faults)))
+		}})
+	text := fmt.Sprintf("seed %s, shrunk from %s to %d", shortSeed(p.Seed), times(len(found.Plan.Faults), "fault"), len(p.Faults))
+	if stop() {
+		text += " before the interruption"
+	}
+	if faults := faultLines(&p); faults != "" && (!stop() || len(p.Faults) <= mostFaultLines) {
+		text += ":\n" + faults
+	}
+	story := verdictStory(ctx, recording.Run(p))
+	l.AddVerbatim("", "\n"+story.Text()+text)
+	if rule := small.First(); rule == run.LossRule || rule == "L3" || len(p.Pinned()) > 0 {
+		if needs := neededSettings(&small, stop); len(needs) > 0 {
+			l.AddVerbatim("needs", strings.TrimSpace(repeated("--set", needs)))
+		} else if needs != nil {
+			l.Add("needs", "no broker or topic config that differs from Kafka's defaults")
+		}
+	}
+	if dir, err := saveLogs(defaultLogs, &small); err != nil {
+		l.Add("", err.Error())
+		l.AddVerbatim("", p.String())
+	} else {
+		l.AddVerbatim("replay", replayFile(filepath.Join(dir, "run.plan"), nil))
+	}
+	return l
+}
+
+// offerFeatures returns the broken features of an engine, each with the command that accepts it.
+func offerFeatures(e *plan.Engine, warnings io.Writer) []failure.Feature {
+	list := failure.BrokenFeatures(e)
+	for i := range list {
+		var err error
+		list[i].Accept, err = acceptLine(list[i])
+		if err != nil {
+			fmt.Fprintln(warnings, "simrun: the file for simrun accept is not saved:", err)
+		}
+	}
+	return list
+}
+
+func printFeatures(s *cli.Screen, list []failure.Feature) {
+	for _, f := range list {
+		s.Say(4, s.Verdict(f.Reason))
+		if f.Accept != "" {
+			s.Command(2, "accept", f.Accept)
+		}
+	}
+	if len(list) > 0 {
+		s.Say(0, "The runs skip broken features. Fix the broker or its description, remove the requests from ApiVersions, or accept each failure.")
+	}
 }

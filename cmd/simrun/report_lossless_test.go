@@ -82,12 +82,9 @@ faults
 }
 
 func TestAnAllowedLossShowsItsSeedAndTheModeThatFailsIt(t *testing.T) {
-	var out strings.Builder
-	r := textReport{out: cli.NewScreen(&out)}
-	r.add(&run.Result{Plan: plan.Plan{Seed: 0x2a, Mode: plan.Budget}, Verdict: run.Pass, Losses: []run.LossLine{{Case: checks.CaseAcksOne, Lost: 3}, {Case: checks.CaseUncleanElection, Lost: 2}},
+	got := summaryOf(false, run.Result{}, run.Result{Losses: []run.LossLine{{Case: checks.CaseAcksOne, Lost: 3}, {Case: checks.CaseUncleanElection, Lost: 2}},
 		Allowed: []checks.Allowed{{Case: checks.CaseMissingMarker, What: "delivered although aborted", Count: 8}}})
-	r.end(0)
-	trytest.Expect(t, 0, trytest.Unbroken(out.String()), 0, "2 records lost by an unclean", "replay 0x2a", "3 records lost by acks=1", "reproduced by Trial: 8 records", "--mode lossless")
+	trytest.Expect(t, 0, got, 0, "2 records lost by an unclean", "replay 0x1", "--mode lossless: 3 records lost by acks=1", "reproduced by Trial: 8 records")
 }
 
 func TestLostRecordsWithoutAcksAreNotCalledAcknowledged(t *testing.T) {

@@ -155,14 +155,14 @@ func (s *storyCommand) onEngine(story *stories.Story) (*stories.Story, error) {
 func (s *storyCommand) tell(out *cli.Screen, r *stories.Run, set []plan.Setting) error {
 	result := &r.Recording.Result
 	if r.Plan.Engine != nil && result.Verdict == run.Stuck {
-		printLogs(out, "", result)
+		show(out, 0, logLines(result))
 		return usagef("the story cannot run on %s: %s", r.Plan.Engine.Name, result.Sentence())
 	}
 	printStory(out, r, set)
 	if e := r.Plan.Engine; e != nil {
 		out.Say(0, "\nengine: "+e.Name)
 		if result.Failed() {
-			printLogs(out, "", result)
+			show(out, 0, logLines(result))
 		}
 	} else if len(set) == 0 {
 		out.Say(0, "")

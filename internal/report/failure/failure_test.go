@@ -100,7 +100,7 @@ func TestALossIsShrunkToldAndAccepted(t *testing.T) {
 			t.Errorf("with %q: %s, %v", c.new, res.Sentence(), err)
 		}
 		if sum = failure.Of(&res); !c.fails {
-			wantIn(t, sum.Text(), "accepted: L3 record lost", "in 1 of 1 run, followed by", "no sync yet")
+			wantIn(t, sum.Lines(true).String(), "accepted: L3 record lost", "in 1 of 1 run, followed by", "no sync yet")
 		}
 	}
 }

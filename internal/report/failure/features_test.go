@@ -18,5 +18,5 @@ func TestAnEntryAcceptsOnlyItsFeature(t *testing.T) {
 		t.Errorf("%v, %v", left, err)
 	}
 	sum := failure.Of(&run.Result{Plan: plan.Plan{Engine: e}})
-	wantIn(t, sum.Text(), "(groups), left out of all runs: later", "(idempotence), in no run")
+	wantIn(t, sum.Lines(true).String(), "(groups), left out of all runs: later", "(idempotence), in no run")
 }

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"trial/checks"
-	"trial/internal/escape"
 	"trial/internal/phrase"
+	"trial/internal/report"
 	"trial/internal/report/recording"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
@@ -144,21 +144,19 @@ func (s *Summary) Shrink(o Options) []*Report {
 	return s.failures
 }
 
-// Text returns the table of differences and the accepted failures, or "".
-func (s *Summary) Text() string {
-	var b strings.Builder
-	if len(s.Differences) > 0 {
-		fmt.Fprintf(&b, "differences from Kafka, which fail no run:\n  rule  runs  times  example\n")
-	}
+// Lines returns the differences from Kafka, as a table if it is verbose, and the accepted failures.
+func (s *Summary) Lines(verbose bool) (l report.Lines) {
+	var names []string
+	table := "  rule  runs  times  example\n"
 	for _, r := range s.Differences {
-		fmt.Fprintf(&b, "  %-4s %5d %6d  %s (seed %s)\n", r.Rule, r.Runs, r.Times, r.Example, r.Seed)
+		names = xslices.AppendNew(names, strings.TrimPrefix(checks.RuleTitle(r.Rule), r.Rule+" "))
+		table += fmt.Sprintf("  %-4s %5d %6d  %s (seed %s)\n", r.Rule, r.Runs, r.Times, r.Example, r.Seed)
 	}
-	return escape.Text(b.String()) + s.AcceptedText()
-}
-
-// AcceptedText returns a line for each accepted failure.
-func (s *Summary) AcceptedText() string {
-	var b strings.Builder
+	if verbose && names != nil {
+		l.AddVerbatim("", "differences from Kafka, which fail no run:\n"+strings.TrimSuffix(table, "\n"))
+	} else {
+		l.Add("differences from Kafka (not failures)", strings.Join(names, "; "))
+	}
 	for _, r := range s.Accepted {
 		seen := fmt.Sprintf("%s in %d of %s", phrase.Count(r.Times, "time"), r.Runs, phrase.Count(s.runs, "run"))
 		if r.Runs == 0 {
@@ -168,7 +166,7 @@ func (s *Summary) AcceptedText() string {
 		} else if r.Following != nil {
 			seen += ", followed by " + phrase.List(r.Following, "and")
 		}
-		fmt.Fprintf(&b, "accepted: %s (%s), %s: %s\n", checks.RuleTitle(r.Rule), r.Kind, seen, r.Reason)
+		l.Add("accepted", fmt.Sprintf("%s (%s), %s: %s", checks.RuleTitle(r.Rule), r.Kind, seen, r.Reason))
 	}
-	return escape.Text(b.String())
+	return l
 }

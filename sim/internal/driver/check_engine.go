@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"trial/internal/escape"
+	"trial/internal/report"
 	reports "trial/internal/report/failure"
 	"trial/internal/service/search"
 	"trial/internal/xslices"
@@ -46,7 +47,7 @@ func CheckEngine(t *testing.T, cfg testconfig.Config, scenarios []string) {
 	c.Search.Executor, c.Search.Observer = c, c
 	c.RunAll()
 	c.found = reportFeatures(t, cfg, e) || c.found
-	t.Log(escape.Text(c.summary.Text() + testrun.EngineLimits(e, c.notes)))
+	t.Log(escape.Text(c.summary.Lines(true).Text(report.Layout{}) + testrun.EngineLimits(e, c.notes)))
 	if cfg.ExpectsFailure() && !c.found && !t.Failed() {
 		t.Error(cfg.NotFoundText())
 	}
@@ -144,13 +145,13 @@ func (c *engineCheck) tell(t *testing.T, in Input, res run.Result) string {
 	if !in.final {
 		defer gotest.Announce(t, res.Sentence(), c.Line(gotest.SeedVariable(in.Plan.Seed)))()
 	}
-	report := reports.Shrink(res, o)
-	text := report.Brief()
+	found := reports.Shrink(res, o)
+	text := found.Brief()
 	if testing.Verbose() {
-		text = report.Text()
+		text = found.Text()
 	}
 	if mayStore {
-		in.stored = c.RegressionCases().Keep(t, in.Plan.Seed, report.PlanFile())
+		in.stored = c.RegressionCases().Keep(t, in.Plan.Seed, found.PlanFile())
 	}
 	if in.stored != "" {
 		text += gotest.KeptLine(in.stored)
@@ -161,8 +162,8 @@ func (c *engineCheck) tell(t *testing.T, in Input, res run.Result) string {
 		return text + "\nhint:   add -artifacts for the nodes' logs, and a command that accepts this as a known failure"
 	}
 	dir := t.ArtifactDir()
-	offer, err := report.Offer(dir)
-	err = cmp.Or(err, reports.WriteLogs(dir, &report.Result))
+	offer, err := found.Offer(dir)
+	err = cmp.Or(err, reports.WriteLogs(dir, &found.Result))
 	if err != nil {
 		t.Errorf("cannot write the artifacts: %v", err)
 	}
