@@ -16,7 +16,7 @@ import (
 	"trial/try/internal/ruling"
 )
 
-// Blame gives the mistake of a failure its place and its files, as they are called on every machine.
+// Blame gives the mistake of a failure its place, as that is called on every machine.
 func (x *Sources) Blame(e *baseline.Entry, f *ruling.Failure) {
 	trail := f.Trail()
 	isEarly := trail.Release != nil && trail.Release.Early
@@ -42,7 +42,6 @@ func (x *Sources) setPlace(e *baseline.Entry, f *ruling.Failure, roles []blame.R
 		}
 		for _, p := range places {
 			file := x.spec.Hide(x.portable(p))
-			e.Code = e.Code.With(baseline.Code{string(p.Role): {file}})
 			rank := slices.Index(roles, p.Role)
 			if rank < 0 || rank > best || rank == best && p.Role != blame.Setting || p.Role == blame.Unusual && !found.ForRecord {
 				continue

@@ -59,7 +59,7 @@ type Event struct {
 
 func breachOf(f *ruling.Failure) *Breach {
 	b := &Breach{Kind: f.Kind, Promise: f.Promise, Headline: f.Headline, Caveats: f.Caveats, Events: []Event{}}
-	b.Service, b.Replica = f.Blames()
+	b.Service, b.Replica = f.Service, f.Replica
 	b.Why, b.Loss, b.ShortStory = f.Reason, f.Loss, f.Brief()
 	b.Code, b.Cause, b.NamesBug = f.Code, f.ProvenCause(), f.NamesBug
 	b.Expected, b.Actual, b.Affected, b.Checked = f.Expected, f.Actual, f.Affected, f.Checked
