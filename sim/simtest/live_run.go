@@ -142,7 +142,6 @@ func (fn liveFunction) Play(tb testing.TB, r *testrun.Test, a testrun.Attempt, h
 // playLive runs the function and the checkers.
 func (c *live) playLive(t *testing.T, fn liveFunction) testrun.Outcome {
 	o, r, endCase := testrun.Outcome{Live: true}, c.test, c.beginCase()
-	var survey *testrun.Survey
 	ofTest, ofCase := gotest.LaterCleanups(t), func() []func() { return nil }
 	if r.Case != nil {
 		ofCase = gotest.LaterCleanups(r.Case.Rapid)
@@ -168,12 +167,11 @@ func (c *live) playLive(t *testing.T, fn liveFunction) testrun.Outcome {
 			}
 			c.endProbe()
 			c.ending()
-			survey = c.survey
 			if c.exit.panicked != nil {
 				_, c.seen.Stack = r.Shorten(usercode.PanicFrames(string(c.exit.trace)))
 			}
 		case <-c.overtime.begins():
-			return testrun.Outcome{Live: true, Seen: testrun.Seen{Repaired: testrun.Repaired{Hanging: c.judgeStop()}}}
+			return testrun.Outcome{Live: true, Seen: testrun.Seen{Hanging: c.judgeStop()}}
 		case <-c.halted:
 		case <-c.b.Context().Done():
 		}
@@ -182,8 +180,8 @@ func (c *live) playLive(t *testing.T, fn liveFunction) testrun.Outcome {
 	if t.Failed() && (!c.Failed() || c.attempt.Tolerance != nil) {
 		c.failedWithoutMessage()
 	}
-	if endCase(); o.Skipped || c.seen.Discarded {
-		return testrun.Outcome{Seen: testrun.Seen{Skipped: true, Draws: c.seen.Draws}}
+	if endCase(); o.Skipped || c.seen.Drawn.Skipped {
+		return testrun.Outcome{Seen: testrun.Seen{Skipped: true, Drawn: c.seen.Drawn}}
 	}
 	if want := c.attempt.EndsAt; want == "" || !c.Failed() || c.log.Fails[0].Key != want {
 		if child.RunDir == "" {
@@ -207,7 +205,6 @@ func (c *live) playLive(t *testing.T, fn liveFunction) testrun.Outcome {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	o.Journal, o.Seen = c.log, c.seen
-	o.Survey = survey
 	return o
 }
 

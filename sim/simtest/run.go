@@ -152,7 +152,7 @@ func (c *stepper) finish() testrun.Outcome {
 	c.halted = true
 	if c.exit.skipped && len(c.log.Fails) == 0 {
 		c.stage.Abandon()
-		return testrun.Outcome{Output: c.exit.skipText, Seen: testrun.Seen{Skipped: true, Draws: c.seen.Draws, Discarded: c.seen.Discarded}}
+		return testrun.Outcome{Output: c.exit.skipText, Seen: testrun.Seen{Skipped: true, Drawn: c.seen.Drawn}}
 	} else if c.stepping || len(c.log.Fails) > 0 && c.log.Fails[0].Key == c.attempt.EndsAt { // the first means that the function has ended inside an event
 		c.stage.Abandon()
 	} else if c.attempt.SkipsFinalChecks && c.log.Script.Count == 0 && c.stage.Err() == nil {

@@ -81,7 +81,7 @@ func (e *aimer) addSeed(in Input, o *testrun.Outcome, share int64) {
 		e.index, e.tries, e.calmSteps = map[[2]aiming.Key]*knownAim{}, map[aiming.Key]int{}, map[uint64]bool{}
 		e.random = engine.NewStream(in.Plan.Seed, "simtest/aims")
 	}
-	hasDraws := in.hasDraws || len(o.Words) > 0
+	hasDraws := in.hasDraws || len(o.Drawn.Words) > 0
 	for _, k := range e.list {
 		if hasDraws { // rapid has drawn other values for the earlier runs
 			k.base = nil
@@ -171,7 +171,7 @@ func (x *Executor) AimAfter(passed *search.Outcome) (failed search.Attempt, ok b
 			in.RecordsSteps = false
 			return in.Planned(), true
 		}
-		if len(a.Plan.Faults)+len(o.Repaired.Exits)+len(o.Repaired.Outputs)+len(o.Met.Accepted) == 0 && !o.Skipped {
+		if len(a.Plan.Faults)+len(o.Exits)+len(o.Warnings)+len(o.Met.Accepted) == 0 && !o.Skipped {
 			x.passedWithoutFaults = true
 		}
 	}

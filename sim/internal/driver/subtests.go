@@ -143,7 +143,7 @@ func (x *Executor) tellPass(judged *search.Outcome) {
 	}
 	x.Passed(t, in.Attempt, o)
 	x.showRun(in, o, state)
-	x.repairs.add(in.name, o.Repaired)
+	x.repairs.add(in.name, &o.Seen)
 	x.hasServices = x.hasServices || o.Services > 0
 	if judged.Misplaced && !x.misplaced {
 		x.misplaced = true

@@ -133,7 +133,7 @@ type repairTotals struct {
 	longest service.LongestStandstill
 }
 
-func (x *repairTotals) add(run string, own testrun.Repaired) {
+func (x *repairTotals) add(run string, own *testrun.Seen) {
 	x.exits.Add(run, own.Exits)
 	x.longest.Add(run, own.Standstill)
 	x.overdue += len(own.Overdue)

@@ -19,6 +19,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/aiming"
+	"trial/sim/internal/property"
 	"trial/sim/internal/sharedmem"
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/usercode"
@@ -49,6 +50,12 @@ type Outcome struct {
 
 // Seen is what a complete run tells its verdict and the search. A child process writes it as JSON.
 type Seen struct {
+	search.Observed
+	sharedmem.Findings
+	Drawn   property.Ending // what the function has done with rapid
+	Notes   []verdict.Note  // about outputs
+	Hanging *exits.Warning  // the result of a run with Options.Spared
+
 	Skipped bool     // the function called SkipNow of its testing.T
 	Written int64    // records in the logs of the brokers
 	Stack   []string // of a panic
@@ -68,37 +75,22 @@ type Seen struct {
 	Briefs     map[string]Brief            // by the texts of their failures
 	LossCodes  []string                    // of the failure with losslessKey
 	Met        search.Met
-	Killed     []string // see search.Outcome
-	Windows    service.Windows
-	Shared     string // see sharedMemory
-	Silent     bool   // no service has sent a request to a broker
+	Silent     bool // no service has sent a request to a broker
 	LostWrites []LostWrites
 	Gaps       []verdict.Shortfall
-	Repaired   Repaired
 	Compared   compared
 	Durability Durability
-
-	// See property.Ending.
-	Draws     []byte
-	Words     []uint64
-	DrawLog   string
-	Discarded bool
 
 	SettingNotes []string          // for configs that the function or Config.Groups has set
 	Unfired      map[string]string // why faults of the plan had no effect, by faultKey
 
-	Survivors, Examined []sharedmem.Survivor // the latter are those of its probe
-	Ended               string               // the first machine of a Service whose process has ended
-	Redelivered         bool                 // a record has come again after such an end, without a second effect
-	StandsStill         bool                 // the first failure is work that has ceased, or a wait that has timed out
+	StandsStill bool // the first failure is work that has ceased, or a wait that has timed out
 
 	FirstLoss    promise.FirstLoss // of the first failure
 	WaitedInVain bool              // a check has failed after sequence.LastWait
 	CutShort     int               // the calls before a hasty run has left out that wait, or 0
 
 	Weaknesses []weakness.Kind // that have taken effect, and may affect clients
-
-	DependsOnTCP bool // see search.Outcome
 
 	SkippedShares []string // see promise.Witness.SkippedShares
 
@@ -120,23 +112,11 @@ type Survey struct {
 	Services  []service.Service
 	Events    []faults.Action // that the load allows
 	Timed     bool            // a check has a deadline
-	Deviates  bool            // see rounds.Injector.Deviation
 	Healthy   time.Duration   // a time at which the services work, and most of the load is still to come
 	FirstRead time.Duration   // just before a service got its first record
-	Missed    string          // see rounds.Injector.Missed
 	Outlasted bool            // see rounds.Injector.Outlasted
 	Misplaced []string        // see promise.Witness.Misplaced
 	Pace      service.Pace
-}
-
-// Repaired is what a restart, a kill or the end of a fault has repaired in one run.
-type Repaired struct {
-	Exits      []exits.Exit
-	Overdue    []exits.Stop
-	Standstill service.Standstill
-	Outputs    []exits.Warning // see noteOutputs
-	Notes      []verdict.Note  // about outputs
-	Hanging    *exits.Warning  // the result of a run with a sparedStop
 }
 
 // Durability is what a run shows about the safety of its acknowledged records.

@@ -71,10 +71,9 @@ var results = map[report.Verdict]search.Result{report.Pass: search.Pass, report.
 
 // judged returns an outcome as the search needs it.
 func (t *trial) judged(o outcome) *search.Outcome {
-	x := &search.Outcome{Attempt: o.attempt.Attempt, Result: results[o.Verdict()], Run: &o, Rounds: o.Rounds, Faults: o.FaultsText(), Met: o.met, Killed: o.killed, Windows: o.windows, Warnings: o.warnings,
-		Unconfirmed: o.Unconfirmed, Inexact: o.spareFailed, Seen: o.Seen, Missed: o.missed, AsPlanned: o.asPlanned, Unchecked: o.Unchecked(),
-		Misplaced: len(o.Effects.Misplaced) > 0, Exits: o.Exits, Overdue: o.Overdue, Standstill: o.Effects.Standstill}
-	x.DependsOnTCP, x.Handover, x.Blind = slices.ContainsFunc(x.Schedule, service.Round.DependsOnTCP), o.handover, o.blind
+	x := &search.Outcome{Attempt: o.attempt.Attempt, Result: results[o.Verdict()], Run: &o, Rounds: o.Rounds, Faults: o.FaultsText(), Met: o.met, Observed: o.found,
+		Unconfirmed: o.Unconfirmed, Inexact: o.spareFailed, Seen: o.Seen, Unchecked: o.Unchecked(), Misplaced: len(o.Effects.Misplaced) > 0}
+	x.Exits, x.Overdue, x.Standstill, x.DependsOnTCP = o.Exits, o.Overdue, o.Effects.Standstill, slices.ContainsFunc(x.Schedule, service.Round.DependsOnTCP)
 	if f := o.Failure; f != nil {
 		x.Failure = search.Failure{Key: string(o.Verdict()) + " " + f.Key(), Code: f.Code, Mistake: t.mistakeOf(f, o.attempt, x.Begun(), report.NewSources(t.spec)),
 			Round: f.Round, Blamed: o.BlamedRound(), Suspects: f.Causes, Interruption: f.Interrupting, Loss: f.FirstLoss(), InRemainder: o.Load.InRemainder, MayHideOthers: f.Traced() && !search.EndsRun(&f.Failure)}

@@ -45,7 +45,7 @@ func (r *run) handOver(o *outcome) (h search.Handover) {
 	if after.Failure != nil {
 		h.Damage = after.Failure.Key()
 	}
-	known, isStuck := slices.Concat(o.warnings, exits.Warnings(o.Exits, nil)), false
+	known, isStuck := slices.Concat(o.found.Warnings, exits.Warnings(o.Exits, nil)), false
 	for _, w := range slices.Concat(r.effects.Warnings(), exits.Warnings(after.Exits, nil)) {
 		if !slices.ContainsFunc(known, func(old exits.Warning) bool { return old.Kind == w.Kind && old.Subject == w.Subject }) {
 			h.Damage, isStuck = cmp.Or(h.Damage, string(w.Kind)+" "+w.Subject), isStuck || w.Kind == exits.StuckCommit

@@ -16,7 +16,6 @@ import (
 	"trial/internal/program/supervisor"
 	"trial/internal/service"
 	"trial/internal/service/baseline"
-	"trial/internal/service/exits"
 	"trial/internal/service/search"
 	"trial/try/internal/report"
 )
@@ -112,13 +111,8 @@ func (j *journal) see(looks supervisor.HostLooks) {
 
 // passedRun is an outcome as the journal has it.
 type passedRun struct {
-	Run       report.PassedRun
-	Missed    string
-	AsPlanned bool
-	Killed    []string
-	Windows   service.Windows
-	Warnings  []exits.Warning
-	Handover  search.Handover
+	Run   report.PassedRun
+	Found search.Observed
 }
 
 func keyOf(a search.Attempt) string {
@@ -136,8 +130,7 @@ func (x *executor) Recall(a search.Attempt) *search.Outcome {
 		return nil
 	}
 	o := attempt{Attempt: a}.outcome()
-	o.missed, o.asPlanned, o.killed, o.windows, o.warnings, o.reused = p.Missed, p.AsPlanned, p.Killed, p.Windows, p.Warnings, true
-	o.handover = p.Handover
+	o.found, o.reused = p.Found, true
 	p.Run.Restore(x.spec, &o.Run)
 	x.progress(o.Passed, "")
 	return x.judged(o)
@@ -150,7 +143,7 @@ func (x *executor) Record(a search.Attempt, passed *search.Outcome) {
 		return
 	}
 	var b bytes.Buffer
-	err := gob.NewEncoder(&b).Encode(passedRun{report.PassedRunOf(x.spec, &o.Run), o.missed, o.asPlanned, o.killed, o.windows, o.warnings, o.handover})
+	err := gob.NewEncoder(&b).Encode(passedRun{report.PassedRunOf(x.spec, &o.Run), o.found})
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if err == nil && j.size < journalLimit {

@@ -60,7 +60,7 @@ func (t *trial) rechecked(ctx context.Context, failed *search.Outcome) outcome {
 // such a window, or it still had one.
 func missedWindow(failed, passed *outcome) bool {
 	isOpen := func(w service.Window) bool { return w.Repeats == (failed.Failure.Kind == promise.Repeated) }
-	return failed.Schedule.Sudden() != nil || failed.Failure.Trail().Ended > 0 && slices.ContainsFunc(passed.windows.Longest, isOpen)
+	return failed.Schedule.Sudden() != nil || failed.Failure.Trail().Ended > 0 && slices.ContainsFunc(passed.found.Windows.Longest, isOpen)
 }
 
 // repeated runs the faults of a failure with a seed, and without some aids. It aims them at the same steps and roles.

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"trial/internal/service"
-	"trial/internal/service/exits"
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
 	"trial/try/internal/effect"
@@ -24,20 +23,14 @@ type outcome struct {
 	report.Run
 	attempt     attempt
 	observed    any           // by attempt.instead
-	missed      string        // see rounds.Injector.Missed
-	asPlanned   bool          // all faults of its last round have happened
 	took        time.Duration // of real time
 	branched    bool          // its rounds have run in a copy
 	spareFailed bool          // see program.World.SpareFailed
 	void        error         // the branch was not exact, so nothing else counts
 
-	met      search.Met
-	killed   []string // see search.Outcome
-	windows  service.Windows
-	warnings []exits.Warning
-	handover search.Handover
-	blind    float64
-	reused   bool // it is from the journal
+	met    search.Met
+	found  search.Observed
+	reused bool // it is from the journal
 }
 
 func (a attempt) outcome() outcome {
@@ -150,7 +143,7 @@ func (r *run) all() outcome {
 	}
 	o.Outcome = r.w.Outcome()
 	if judged && r.a.HandsOver && !r.w.Over() && len(r.met.Accepted)+len(r.met.Surveyed) == 0 {
-		o.handover = r.handOver(&o)
+		o.found.Handover = r.handOver(&o)
 	}
 	if r.w.Ctx.Err() != nil {
 		o.Err, o.Interrupted = nil, o.Failure == nil
@@ -227,17 +220,17 @@ func (r *run) sumUp(o *outcome) {
 	o.Load.Records += r.history.Completed()
 	o.Archived, o.branched, o.spareFailed = len(r.w.Archives) > 0, r.branched, r.w.Programs.SpareFailed
 	o.Alone = r.trial.alone
-	o.Schedule, o.Roles, o.Owners, o.StandIns, o.killed = r.a.Schedule, r.roles, r.owners, r.standIns, r.killed
+	o.Schedule, o.Roles, o.Owners, o.StandIns, o.found.Killed = r.a.Schedule, r.roles, r.owners, r.standIns, r.killed
 	if r.a.instead == nil && r.a.Purpose.IsReported() && !r.w.Over() {
-		o.warnings = r.effects.Warnings()
+		o.found.Warnings = r.effects.Warnings()
 	}
 	if r.w.Round() > 0 && !r.w.Over() {
 		seen := r.w.Outcome().Seen
 		seen.Join(r.drawMap())
-		seen.Behaviour, o.blind = r.behaviour(), r.history.Blind()
-		o.missed, o.asPlanned = r.w.Injector.Missed(append(r.effects.Work(), r.history.Work()...)), r.w.Injector.Deviation() == ""
+		seen.Behaviour, o.found.Blind = r.behaviour(), r.history.Blind()
+		o.found.Missed, o.found.AsPlanned = r.w.Injector.Missed(append(r.effects.Work(), r.history.Work()...)), r.w.Injector.Deviation() == ""
 		if r.a.instead == nil && !r.w.RealTime {
-			o.windows = r.effects.Windows(r.newLines)
+			o.found.Windows = r.effects.Windows(r.newLines)
 		}
 	}
 }

@@ -112,7 +112,7 @@ func TestARoundCountsOnlyIfItsFaultsHaveMetRecords(t *testing.T) {
 		"no record was in flight at that point":                            {faults: "15s kill app-1 for 0.1s", lines: 5},
 		"the services sent no such request in that time":                   {faults: "brief: 1s refuse call at endpoint with 503 for 1s"},
 	} {
-		if got := s.run(t).ended.missed; got != want {
+		if got := s.run(t).ended.found.Missed; got != want {
 			t.Errorf("%s: %q, want %q", s.faults, got, want)
 		}
 	}
