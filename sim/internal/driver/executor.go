@@ -182,10 +182,7 @@ func (x *Executor) Run(ctx context.Context, a search.Attempt) *search.Outcome {
 			run = next
 		}
 	}
-	run.In.RecordsSteps = false
-	if len(run.Script.Repeated) == 0 { // the plan alone gives the same run
-		run.In.RepeatsFaults = false
-	}
+	run.In.simplify(&run.Outcome)
 	run.Finding = a.Counts && !a.Surveys && x.IsFinding(run.In.Attempt, &run.Outcome, func(control testrun.Attempt) testrun.Outcome {
 		control.Stop = stop
 		return x.once(x.testOfRuns(), control)

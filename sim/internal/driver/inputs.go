@@ -61,6 +61,11 @@ func (r *Runner) asSeed(in Input, i int) Input {
 	return in
 }
 
+// simplify leaves out what a repetition of a run doesn't need.
+func (in *Input) simplify(o *testrun.Outcome) {
+	in.RecordsSteps, in.RepeatsFaults = false, in.RepeatsFaults && len(o.Script.Repeated) > 0
+}
+
 // withRound returns the input of a seed with a round in place of its faults.
 func (in Input) withRound(name string, round service.Round) Input {
 	in.name, in.Round, in.Plan.Faults = name, round, nil
