@@ -10,7 +10,7 @@ import (
 	"trial/sim/internal/testrun"
 )
 
-// overtime is the state of a run with a sparedStop. Its methods accept nil, for other runs.
+// overtime is the state of a run with a SparedStop. Its methods accept nil, for other runs.
 type overtime struct {
 	testrun.SparedStop
 	stop  exits.Stop

@@ -16,7 +16,7 @@ import (
 type aimer struct {
 	list      []*knownAim
 	index     map[[2]aiming.Key]*knownAim // by the key of an aim and, at a new step, the class of the fault before it
-	tries     map[aiming.Key]int          // by aim.class
+	tries     map[aiming.Key]int          // by Aim.Class
 	calmSteps map[uint64]bool             // those of a run without faults
 	random    *engine.Stream
 
@@ -39,7 +39,7 @@ type knownAim struct {
 func share(index int) int64 { return 2 + 10_000/int64(index+6)/int64(index+6) }
 
 // At most paidEvents of a seed count towards the budget for repeats, so large tests stay quick. After firstSeeds seeds, or the last
-// one of a shorter test, the untried faults with aim.isBasic run even without budget, up to mostBasic repeats in all.
+// one of a shorter test, the untried faults with Aim.IsBasic run even without budget, up to mostBasic repeats in all.
 const paidEvents, firstSeeds, mostBasic = manyEvents / 3, 20, 24
 
 // add takes the aims of a run that has passed. It replaces a base that has been tried, which varies the seed and the earlier faults.

@@ -22,7 +22,7 @@ type Input struct {
 	replay    string // the environment variables that select it; "" for those that list its faults
 	final     bool   // it is neither shrunk nor stored again
 	stored    string // its file in testdata, if it has one
-	isVariant bool   // of that file; see aimAgain
+	isVariant bool   // of that file; see AimAgain
 	err       error
 	want      string // the key of a failure that ends the run at once
 	twice     bool   // it has all rules, and is repeated although it has passed
@@ -33,7 +33,7 @@ type Input struct {
 
 	aimsAtMargin bool // although it doesn't run twice; see aimed
 
-	// Only for the random faults of a seed; see aims.go.
+	// Only for the random faults of a seed; see package aiming.
 	isSeed, hasRepeats bool
 	index              int
 	isLast             bool // of the default seeds

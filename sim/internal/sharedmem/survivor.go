@@ -24,7 +24,7 @@ type Survivor struct {
 	// A run with an erasure adds the memory that still had the record, and whether it has got its effect.
 	Left    []memory.Holder
 	Reached bool
-	Needs   *memory.Holder // see trySuspects
+	Needs   *memory.Holder // without which it got no effect in a control run
 }
 
 func (s Survivor) isIn(text string) bool {

@@ -36,11 +36,11 @@ type Outcome struct {
 	Files         Artifacts // that a child process has written
 	Finding       bool      // Kafka is to blame for the failure, and no design avoids it
 
-	Story         string         // what led to the failure, if artifacts.Story asks for it
+	Story         string         // what led to the failure, if Artifacts.Story asks for it
 	faultsInStory promise.Faults // those that story shows
 	Leading       explain.Story  // the events of story, if that is about the first failure
 
-	Aims  []aiming.Aim // with options.RecordsSteps
+	Aims  []aiming.Aim // with Options.RecordsSteps
 	Pairs []uint64     // of faults and the steps that they hit, as coverage for the fuzzer
 
 	Panicked any                // the value, if the function has panicked in this process
@@ -73,7 +73,7 @@ type Seen struct {
 	Broken     string
 	Mistakes   map[string][]baseline.Entry // by the keys of their failures
 	Briefs     map[string]Brief            // by the texts of their failures
-	LossCodes  []string                    // of the failure with losslessKey
+	LossCodes  []string                    // of the failure with LosslessKey
 	Met        search.Met
 	Silent     bool // no service has sent a request to a broker
 	LostWrites []LostWrites
@@ -82,7 +82,7 @@ type Seen struct {
 	Durability Durability
 
 	SettingNotes []string          // for configs that the function or Config.Groups has set
-	Unfired      map[string]string // why faults of the plan had no effect, by faultKey
+	Unfired      map[string]string // why faults of the plan had no effect, by FaultKey
 
 	StandsStill bool // the first failure is work that has ceased, or a wait that has timed out
 
@@ -99,7 +99,7 @@ type Seen struct {
 	Uninjected []string // faults of the function that had no effect
 	Unchecked  bool     // Kafka guarantees nothing under the faults of this run
 
-	TinyDurations []string // of its clients; see tinyDurations
+	TinyDurations []string // of its clients; see testconfig.TinyDurations
 
 	// For the page: the story of the first broken promise, the name of its claim, and the longest standstill.
 	Told        *overview.Story
@@ -130,7 +130,7 @@ type Durability struct {
 // compared is what a run tells the runner about its outputs.
 type compared struct {
 	Needs     int       // references that it has asked for
-	Reference Reference // with references.Makes
+	Reference Reference // with References.Makes
 }
 
 // LostWrites is a situation of service.Service.LostWrites, with the times of one run.
