@@ -348,3 +348,16 @@ func (c *Cluster) noteInstances(f run.Struck) {
 		}
 	}
 }
+
+// noteUnfired records the faults of the plan that had no effect in a finished run.
+func (c *Cluster) noteUnfired() {
+	c.seen.Unfired = map[string]string{}
+	for _, s := range run.Unfired(c.stage) {
+		c.seen.Unfired[testrun.FaultKey(s.Fault)] = s.Skipped
+	}
+	if !c.clientFaults.Begun {
+		for _, f := range c.clientFaults.List {
+			c.seen.Unfired[testrun.FaultKey(f)] = "no service had started"
+		}
+	}
+}

@@ -120,17 +120,9 @@ func (fn liveFunction) Play(tb testing.TB, r *testrun.Test, a testrun.Attempt, h
 		c.ctx, c.cancel = context.WithCancel(b.Context())
 		c.rng = rand.New(&lockedSource{src: rand.NewPCG(a.Plan.Seed, 1)})
 		_ = b.Do(func(s *cluster.Stage) {
-			c.stage = s
-			c.park()
-			s.OnFault(c.struck)
+			a.Round = c.watch(s)
 			s.OnFault(c.followGiven)
-			c.saw = promise.Watch(s)
-			c.saw.Rerun = a.Rerun
-			c.watchLoops()
-			c.saw.Pace.Effects = a.Pace
-			a.Round = c.chooseTimeouts(a)
 			c.beginRound(a)
-			c.followWork(a)
 			rec.beforeCrash(c.Cluster, a.Plan)
 		})
 		o := c.playLive(t, fn)
@@ -183,7 +175,7 @@ func (c *live) playLive(t *testing.T, fn liveFunction) testrun.Outcome {
 	if endCase(); o.Skipped || c.seen.Drawn.Skipped {
 		return testrun.Outcome{Seen: testrun.Seen{Skipped: true, Drawn: c.seen.Drawn}}
 	}
-	if want := c.attempt.EndsAt; want == "" || !c.Failed() || c.log.Fails[0].Key != want {
+	if !c.endsEarly() {
 		if child.RunDir == "" {
 			c.b.StopServices() // this process goes on
 		}
@@ -198,14 +190,7 @@ func (c *live) playLive(t *testing.T, fn liveFunction) testrun.Outcome {
 		c.surveyServices()
 		c.noteOldRequests()
 	}
-	for _, s := range c.services {
-		c.tellEnds(s)
-		c.noteExits(s)
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	o.Journal, o.Seen = c.log, c.seen
-	return o
+	return c.complete(o)
 }
 
 // lastChecks follow a function that has returned.

@@ -52,59 +52,58 @@ type Outcome struct {
 type Seen struct {
 	search.Observed
 	sharedmem.Findings
-	Drawn   property.Ending // what the function has done with rapid
-	Notes   []verdict.Note  // about outputs
-	Hanging *exits.Warning  // the result of a run with Options.Spared
 
-	Skipped bool     // the function called SkipNow of its testing.T
-	Written int64    // records in the logs of the brokers
-	Stack   []string // of a panic
-	Ends    []string // of processes of services that no fault caused, and differences from real crashes
-	Survey  *Survey  // of a run that passes, with Config.Situations
-
+	// How the run has ended.
+	Complete             bool            // the function has returned nil, so all its checks have run
+	Skipped              bool            // the function called SkipNow of its testing.T
+	Drawn                property.Ending // what the function has done with rapid
+	Returned             uint64          // see run.Result.HashAtFinish
+	Written              int64           // records in the logs of the brokers
 	Screened, BreaksRule bool
-	Returned             uint64 // see run.Result.HashAtFinish
+	CutShort             int            // the calls before a hasty run has left out that wait, or 0
+	WaitedInVain         bool           // a check has failed after sequence.LastWait
+	Hanging              *exits.Warning // the result of a run with Options.Spared
 
-	Claims   []Claim
-	Complete bool // the function has returned nil, so all its checks have run
-	Services int
-	Machines int // that the faults of services can hit
-	// Broken is the promise that the first failure has broken, or "".
-	Broken     string
-	Mistakes   map[string][]baseline.Entry // by the keys of their failures
-	Briefs     map[string]Brief            // by the texts of their failures
-	LossCodes  []string                    // of the failure with LosslessKey
-	Met        search.Met
-	Silent     bool // no service has sent a request to a broker
-	LostWrites []LostWrites
+	// Its failures.
+	Mistakes  map[string][]baseline.Entry // by the keys of their failures
+	Briefs    map[string]Brief            // by the texts of their failures
+	LossCodes []string                    // of the failure with LosslessKey
+	Met       search.Met
+	Stack     []string // of a panic
+	Ends      []string // of processes of services that no fault caused, and differences from real crashes
+
+	// The first failure.
+	Broken      string          // the guarantee that it has violated, or ""
+	BrokenClaim string          // the name of its claim
+	Told        *overview.Story // for the HTML report
+	StandsStill bool            // it is work that has ceased, or a wait that has timed out
+	FirstLoss   promise.FirstLoss
+
+	// What it has checked, and what it could not.
+	Claims     []Claim
 	Gaps       []verdict.Shortfall
+	Unchecked  bool              // Kafka guarantees nothing under the faults of this run
+	Uninjected []string          // faults of the function that had no effect
+	Unfired    map[string]string // why faults of the plan had no effect, by FaultKey
 	Compared   compared
 	Durability Durability
-
-	SettingNotes []string          // for configs that the function or Config.Groups has set
-	Unfired      map[string]string // why faults of the plan had no effect, by FaultKey
-
-	StandsStill bool // the first failure is work that has ceased, or a wait that has timed out
-
-	FirstLoss    promise.FirstLoss // of the first failure
-	WaitedInVain bool              // a check has failed after sequence.LastWait
-	CutShort     int               // the calls before a hasty run has left out that wait, or 0
-
 	Weaknesses []weakness.Kind // that have taken effect, and may affect clients
 
-	SkippedShares []string // see promise.Witness.SkippedShares
-
+	// Its services, from which the search derives further runs.
+	Services   int
+	Machines   int      // that the faults of services can hit
 	Instances  []string // that "service K" can mean
 	Clients    []string // those, and the other nodes that a fault can name
-	Uninjected []string // faults of the function that had no effect
-	Unchecked  bool     // Kafka guarantees nothing under the faults of this run
+	Silent     bool     // no service has sent a request to a broker
+	Survey     *Survey  // of a run that passes, with Config.Situations
+	LostWrites []LostWrites
 
-	TinyDurations []string // of its clients; see testconfig.TinyDurations
-
-	// For the page: the story of the first broken promise, the name of its claim, and the longest standstill.
-	Told        *overview.Story
-	BrokenClaim string
-	Stood       time.Duration
+	// Remarks for the report.
+	Notes         []verdict.Note // about outputs
+	SettingNotes  []string       // for configs that the function or Config.Groups has set
+	SkippedShares []string       // see promise.Witness.SkippedShares
+	TinyDurations []string       // of its clients; see testconfig.TinyDurations
+	Stood         time.Duration  // the longest consumer stall, for the HTML report
 }
 
 // Survey is what a run tells the search of situations.
