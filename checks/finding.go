@@ -104,7 +104,7 @@ func (r *Rule) fail(v Violation, format string, args ...any) {
 	if r.final != nil {
 		return
 	}
-	if r.of.Explain != nil && r.of.Excuse(r.of.Explain(r.Name, v.Partition), r.Name) {
+	if v.Rule = r.Name; r.of.Explain != nil && r.of.Excuse(r.of.Explain(v), r.Name) {
 		return
 	}
 	r.Failed++
@@ -113,7 +113,7 @@ func (r *Rule) fail(v Violation, format string, args ...any) {
 	if len(r.kept) >= keepPerRule && !byKind {
 		return
 	}
-	v.Rule, v.Reason = r.Name, fmt.Sprintf(format, args...)
+	v.Reason = fmt.Sprintf(format, args...)
 	if r.of.Complete != nil {
 		r.of.Complete(&v)
 	}
@@ -146,8 +146,8 @@ type Findings struct {
 	// Complete, if not nil, is called with each violation that is kept, and sets the fields that all violations of
 	// the checker share.
 	Complete func(*Violation)
-	// Explain, if not nil, returns the weakness that has taken effect where a rule is violated in a partition, or "".
-	Explain func(rule, partition string) weakness.Kind
+	// Explain, if not nil, returns the weakness that has taken effect in the place of a violation, or "".
+	Explain func(Violation) weakness.Kind
 	// Described is for a described engine. The rules then keep each kind of violation, so that a frequent one, which its author
 	// may have accepted, hides no other.
 	Described bool

@@ -82,10 +82,12 @@ func (l Loss) Others() string {
 
 // Weakness returns the weakness of Kafka without which the faults would not have been enough for the loss, or "".
 func (l Loss) Weakness() weakness.Kind {
-	if l.Case == CaseRemovedReplica {
+	switch {
+	case l.Case == CaseRemovedReplica:
 		return weakness.RemovedELRMember
-	}
-	if l.Case == CaseLastKnownLeader && l.Settings == "" && slices.ContainsFunc(l.Copies, func(c Copy) bool { return c.Left.Why == StoppedDuringStart }) {
+	case l.Case == CaseOfflineLog:
+		return weakness.StaleLogDirectory
+	case l.Case == CaseLastKnownLeader && l.Settings == "" && slices.ContainsFunc(l.Copies, func(c Copy) bool { return c.Left.Why == StoppedDuringStart }):
 		return weakness.InterruptedStart
 	}
 	return ""

@@ -22,6 +22,7 @@ const (
 	CaseReordered       = "I"
 	CaseMetadata        = "M"
 	CaseRaisedMinISR    = "N"
+	CaseOfflineLog      = "O"
 	CaseDeletedTopic    = "R"
 	CaseRestoredRecords = "S"
 	CaseMissingMarker   = "T"
@@ -53,6 +54,7 @@ var lossCases = []LossCase{
 	{Name: CaseReordered},
 	{CaseMetadata, "because a majority of the controllers lost their logs, and with them the metadata of the topics", true},
 	{CaseRaisedMinISR, "because the controller used a higher min.insync.replicas before the leader did", false},
+	{CaseOfflineLog, "because a broker started an empty log while the old one was in a failed directory", false},
 	{CaseDeletedTopic, "because the topic was deleted", false},
 	{Name: CaseRestoredRecords},
 	{Name: CaseMissingMarker},

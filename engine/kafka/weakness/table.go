@@ -61,7 +61,7 @@ var table = []Row{
 		Helps:  "after a failed commit, retry only the commit, or start a new producer",
 	},
 	{
-		Kind: UnregisteredLeader, Excuses: wrongMarker(in(Replica, "W1 W2 W3 W12 W13 W17 W19 W22 V4 C1"), in(Partition, "V5 V7 V14"), in(Transaction, "T4 T6 T9 V7 V14")),
+		Kind: UnregisteredLeader, Excuses: wrongMarker(in(Replica, "W1 W2 W3 W12 W13 W17 W19 W22 W23 V4 C1"), in(Partition, "V5 V7 V14"), in(Transaction, "T4 T6 T9 V7 V14")),
 		Effect: "a broker that restarts within its session leads before it has registered, so its coordinators can overwrite records that it lost",
 		Helps:  "after a power failure, start a broker only when broker.session.timeout.ms has passed",
 	},

@@ -39,7 +39,6 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
 )
 
 // Checker is the checker. It gets facts and faults in the order in which they happened.
@@ -163,7 +162,7 @@ func New(cfg checks.Config) *Checker {
 		pace: pace.Nodes{}, active: activeController{epoch: -1},
 	}
 	c.cfg.Timeouts, c.f.Complete = cfg.Timeouts.WithDefaults(), c.complete
-	c.r, c.f.Explain = newRules(&c.f), c.explainByUnregistered
+	c.r, c.f.Explain = newRules(&c.f), c.explainByFork
 	c.meta = newQuorum()
 	c.txns = txnStates{ids: map[string]*txnID{}, byProducer: map[int64]*txnID{}}
 	return c
@@ -251,7 +250,7 @@ func (c *Checker) AddTo(a *checks.Allowances) {
 		a.Topics[key.Topic] = checks.KnownTopic{Topic: c.cfg.Topic(p.topic.Name)}
 		a.Partitions[key] = checks.KnownPartition{StateExpired: p.expiredReturned, Surplus: p.retained.surplus, Moved: p.partialLed}
 	}
-	a.Ends, a.Weaknesses = slices.Concat(a.Ends, xslices.Filter(c.divergent, func(e checks.EraEnd) bool { return e.Case != "" }), c.corruptLoads), slices.Concat(c.weaknesses, c.assignments.list())
+	a.Ends, a.Weaknesses = slices.Concat(a.Ends, c.divergent, c.corruptLoads), slices.Concat(c.weaknesses, c.assignments.list())
 }
 
 // OnFact checks one fact. Facts of one node arrive in the order in which it emitted them.

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"trial/engine/kafka/view"
-	"trial/engine/kafka/weakness"
 )
 
 // onHW checks a new high watermark: it lies within the log (W6) and does not go back (W5). Exception to
@@ -40,8 +39,8 @@ func (c *Checker) onHW(n int, f *view.HWMoved) {
 	if !f.Leader || f.To <= f.From {
 		return
 	}
-	if r.forgotExpansion && r.leadsUnregistered() && c.f.Excuse(weakness.UnregisteredLeader, "W3") || c.leadsWithoutRecords(p, r) {
-		r.unbackedHW = f.To
+	if r.leadsFork() {
+		r.extendFork(min(r.match, f.To), f.To)
 		return
 	}
 	// After a move to another volume a leader restores its high watermark, and may commit more at once.
@@ -132,7 +131,6 @@ func (c *Checker) onFetched(n int, f *view.FollowerFetched) {
 	m := c.node(f.Follower)
 	follower := p.rep(m)
 	r = p.rep(n) // rep may have moved the replicas
-	c.noteOverwritten(p, r, follower, f.Offset)
 	if f.Offset >= r.hw && f.Offset >= r.epochStart {
 		e := f.BrokerEpoch
 		if e < 0 {

@@ -6,7 +6,6 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
-	"trial/engine/kafka/weakness"
 )
 
 // onMoved checks W18 when a replica switches to a copy of its log on another volume: both have the
@@ -32,9 +31,7 @@ func (c *Checker) onCopyContinues(n int, f *view.CopyContinues) {
 		return
 	}
 	c.r.w1.Evaluated++
-	// An unregistered leader reuses its leader epoch, so the epochs can't show that the copy has a record which the original has lost.
-	isCopied := func(twin *knownBatch) bool { return twin.Last == f.End-1 && twin.LeaderEpoch == f.LastEpoch }
-	if b.LeaderEpoch != f.LastEpoch && !(slices.ContainsFunc(p.twins, isCopied) && c.f.Excuse(weakness.UnregisteredLeader, "W1")) {
+	if b.LeaderEpoch != f.LastEpoch {
 		c.r.w1.Fail(-1, c.now, p.where(f.End-1), "n%d continues its copy of %s after offset %d from leader epoch %d, but the original has this offset from leader epoch %d",
 			c.id(n), p.name, f.End-1, f.LastEpoch, b.LeaderEpoch)
 	}

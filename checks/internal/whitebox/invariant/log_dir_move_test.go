@@ -67,7 +67,7 @@ func TestACopyAgreesWithItsOriginal(t *testing.T) {
 		}},
 		{name: "an unregistered leader wrote that record", events: func(w *world) {
 			w.append(0, 1)
-			w.part().twins = []*knownBatch{{Batch: view.Batch{LeaderEpoch: 1}}}
+			w.part().rep(w.node(1)).extendFork(0, 1)
 			w.fact(1, view.CopyContinues{TP: tp, End: 1, LastEpoch: 1})
 		}},
 	})

@@ -92,10 +92,9 @@ type replica struct {
 	// controller has reported for a decision which no node has applied yet.
 	misplaced, announced weakness.Kind
 	unregistered         int32        // 1 + the leader epoch in which this process has led before its registration; else 0
-	overwritten          checks.Range // offsets at which such a leader has replaced records that it had lost
+	forgot               bool         // such a leader lacks records or an ISR expansion of its previous process
+	fork                 checks.Range // offsets at which its log may differ from the committed one because of such a leader
 	wrongEpochs          bool         // such a leader has begun its epoch below the end of an earlier one
-	forgotExpansion      bool         // it leads unregistered and alone, while an ISR expansion of its previous process may succeed
-	unbackedHW           int64        // its high watermark as an unregistered leader, which commits nothing until it is elected again
 	matchedBeforeLoss    int64        // match before a loss ended the era; its election restores these records
 	withdrawn            bool         // the leader has withdrawn its proposal to add the replica to the ISR, and hasn't counted it since
 
@@ -264,7 +263,7 @@ func (l *logModel) push(r *replica, b view.Batch) {
 	r.log = append(r.log, b)
 	prefetch.After(r.log)
 	r.end = b.Last + 1
-	if l.cleaned != nil {
+	if l.cleaned != nil || len(l.twins) > 0 {
 		l.follow(r)
 	} else if r.match == b.Base && b.Base < l.trueHW {
 		if i := l.committedAt(b.Base); i < l.committed.Len() && l.committed.At(i).Batch == b {
@@ -279,6 +278,9 @@ func (l *logModel) matched(r *replica, to int64) {
 	r.match = to
 	if r.match >= l.trueHW && r.match >= r.lostEnd { // what it lost may still be committed later
 		r.lossy, r.wiped, r.lost, r.lostEnd = false, false, never, 0
+	}
+	if r.match >= r.fork.To && len(l.twins) == 0 {
+		r.fork = checks.Range{}
 	}
 }
 
@@ -301,11 +303,17 @@ func (l *logModel) follow(r *replica) {
 			i++ // the leader that committed this range no longer had the batch
 			continue
 		}
-		if r.log[i] != l.committed.At(k).Batch {
+		own, committed := r.log[i], l.committed.At(k).Batch
+		if own != committed && !l.passesTwins(r, own, committed) {
 			break
 		}
-		r.match = r.log[i].Last + 1
-		i, k = i+1, k+1
+		r.match = min(own.Last, committed.Last) + 1
+		if own.Last <= committed.Last {
+			i++
+		}
+		if committed.Last <= own.Last {
+			k++
+		}
 	}
 	if n := l.committed.Len(); l.cleaned != nil && i < len(r.log) && k == n && (n == 0 || r.log[i].LeaderEpoch >= l.committed.At(n-1).LeaderEpoch) {
 		r.match = l.trueHW // its next batch comes after everything that is committed
@@ -327,8 +335,7 @@ func (l *logModel) truncateLog(r *replica, to int64) {
 		r.log = r.log[:i]
 	}
 	r.end = min(r.end, to)
-	r.match, r.differed, r.overwritten.To = min(r.match, to), min(r.differed, to), min(r.overwritten.To, to)
-	r.matchedBeforeLoss, r.unbackedHW = min(r.matchedBeforeLoss, to), min(r.unbackedHW, to)
+	r.match, r.differed, r.matchedBeforeLoss = min(r.match, to), min(r.differed, to), min(r.matchedBeforeLoss, to)
 }
 
 // committedBefore returns how far leaders of earlier epochs have committed. A new leader must have

@@ -94,8 +94,8 @@ func (c *Checker) DivergedBelow(k checks.Part) (offset int64) {
 	if p := c.index[partKey{view.TopicID(k.Topic), k.Partition}]; p != nil {
 		for i := range p.reps {
 			r := &p.reps[i]
-			if offset = max(offset, r.differed); r.diverges() && c.f.Excuse(weakness.UnregisteredLeader, "C1") {
-				offset = max(offset, r.overwritten.To)
+			if offset = max(offset, r.differed); r.hasFork() && c.f.Excuse(weakness.UnregisteredLeader, "C1") {
+				offset = max(offset, r.fork.To)
 			}
 		}
 	}
@@ -112,8 +112,8 @@ func (c *Checker) noteDivergentLeader(p *partition, r *replica, f *view.BecameLe
 	note := func(from, to int64, why string) {
 		c.divergent = append(c.divergent, checks.EraEnd{Part: p.part(), Epoch: f.LeaderEpoch, Offset: from, Ranges: []checks.Range{{From: from, To: to}}, Case: why})
 	}
-	if r.differed > f.LogStart && r.diverges() {
-		c.noteOverwrittenLeader(p, r, f)
+	if r.differed > f.LogStart && r.hasFork() {
+		c.noteForkElected(p, r, f.LeaderEpoch)
 	} else if r.differed > f.LogStart {
 		note(r.differsFrom, r.differed, checks.CaseRestoredRecords)
 	}
@@ -143,9 +143,6 @@ func (c *Checker) followDivergent(p *partition, r *replica, leaderEpoch int32) {
 		if to := min(d.Ranges[0].To, r.end); d.Part == p.part() && d.Epoch == leaderEpoch && d.Offset <= from && from < to {
 			r.differs(to)
 			p.follow(r)
-			if d.Case == "" {
-				r.overwritten = d.Ranges[0]
-			}
 		}
 	}
 }

@@ -15,9 +15,11 @@ type fault struct {
 	kind checks.FaultKind // 0: none
 	at   clock.Instant
 	seq  int64
+	// offline means that the records are still there, but the broker has replaced their log because its directory had failed.
+	offline bool
 }
 
-func faultOf(e *checks.FaultEvent) fault { return fault{e.Kind, e.At, e.Seq} }
+func faultOf(e *checks.FaultEvent) fault { return fault{kind: e.Kind, at: e.At, seq: e.Seq} }
 
 // lose notes that a fault has cost the replica its records from an offset on.
 func (r *replica) lose(from int64, by fault) {
@@ -68,7 +70,11 @@ func (c *Checker) allow(n int, p *partition, epoch int32) {
 		}
 		l.Cause = fmt.Sprintf("n%d lost offsets [%d,%d) in a %s at %v and became leader again in leader epoch %d as %s",
 			l.Leader, r.lost, r.lostEnd, lossWords[r.lostBy.kind], r.lostBy.at, epoch, as)
-		if c.cfg.ELR && r.addedAgain() {
+		if i := slices.IndexFunc(p.reps, func(o replica) bool { return o.lossy && o.lostBy.offline }); i >= 0 {
+			l.Case, l.Settings = checks.CaseOfflineLog, ""
+			l.Cause = fmt.Sprintf("n%d started an empty log at %v because the old one was in a failed directory, and n%d became leader in leader epoch %d as %s",
+				c.id(i), p.reps[i].lostBy.at, l.Leader, epoch, as)
+		} else if c.cfg.ELR && r.addedAgain() {
 			l.Cause = fmt.Sprintf("n%d deleted its log when a reassignment removed it, was added again, and became leader in leader epoch %d as %s", l.Leader, epoch, as)
 		}
 	}

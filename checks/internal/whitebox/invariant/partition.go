@@ -116,13 +116,13 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 		r.partial, r.damage = false, noDamage
 		r.log, r.cleanedBatches, r.groups, r.txns, r.start, r.end = nil, nil, nil, nil, f.To, f.To
 		r.producers = nil // the producer state is deleted, too
-		r.matchedBeforeLoss, r.unbackedHW = 0, 0
-		r.match, r.differed, r.overwritten, r.wrongEpochs = min(f.To, p.trueHW), 0, checks.Range{}, false
+		r.matchedBeforeLoss = 0
+		r.match, r.differed, r.fork, r.wrongEpochs = min(f.To, p.trueHW), 0, checks.Range{}, false
 		p.follow(r)
 	} else {
 		p.truncateLog(r, f.To)
 		r.truncateDamage(f.To)
-		r.start = min(r.start, f.To)
+		r.start, r.fork.To = min(r.start, f.To), min(r.fork.To, f.To) // a power failure ends no fork: a copy on another volume may have it
 	}
 	r.hw = min(r.hw, max(f.To, r.start))
 	if r.synced = min(r.synced, f.To); f.Full {
@@ -155,19 +155,21 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 		c.r.w6.Fail(-1, c.now, p.where(f.HW), "n%d became leader of %s in leader epoch %d with high watermark %d, but its log end offset is %d",
 			c.id(n), p.name, f.LeaderEpoch, f.HW, f.Start)
 	}
-	r.wrongEpochs = r.wrongEpochs || r.leadsUnregistered() && p.beginsEarly(f.LeaderEpoch, r.end)
-	r.forgotExpansion = r.leadsUnregistered() && len(f.ISR) == 1 && p.mayExpand(f)
-	if c.leadsWithoutRecords(p, r) {
-		return // no client or follower can reach it, and its registration ends its leader epoch
+	if c.beginsFork(p, r, f) {
+		return
 	}
 	c.checkElected(n, p, r, f)
 	deposed := f.LeaderEpoch < p.led // it applies its election late, and a later leader decides what stays
-	if !deposed && (p.unclean(f.LeaderEpoch) || r.diverges() || f.HW <= r.matchedBeforeLoss) && f.HW > p.trueHW {
+	switch {
+	case deposed || f.HW <= p.trueHW:
+	case r.hasFork() && f.HW <= r.fork.To:
+		if !r.leadsUnregistered() { // only now can clients see these records
+			c.commit(p, r, f.LeaderEpoch, f.HW)
+			p.rematch(r)
+		}
+	case p.unclean(f.LeaderEpoch) || f.HW <= r.matchedBeforeLoss:
 		p.commit(r, f.LeaderEpoch, f.HW) // it restores records that an earlier election had lost, or that it alone had committed
 		p.rematch(r)                     // from its log start on
-	}
-	if !deposed && !r.leadsUnregistered() && p.trueHW < f.HW && f.HW <= r.unbackedHW {
-		c.commit(p, r, f.LeaderEpoch, f.HW) // only now can clients see these records
 	}
 	if p.isComplete() {
 		c.checkCovered(n, p, f.HW, "became leader")

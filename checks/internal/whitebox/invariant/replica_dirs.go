@@ -88,7 +88,7 @@ func (c *Checker) noteAbandonedLog(n int, p *partition, volume int32) {
 	if stale && c.f.Excuse(weakness.StaleLogDirectory, "W18") {
 		c.note(n, p, checks.Weakness{Kind: weakness.StaleLogDirectory})
 		p.removeLost(r, 0, &checks.FaultEvent{Kind: checks.Wipe, At: c.now, Seq: c.firstFault.seq})
-		r.wiped, r.synced = r.wiped || r.lossy, 0
+		r.wiped, r.synced, r.lostBy.offline = r.wiped || r.lossy, 0, true
 	}
 }
 

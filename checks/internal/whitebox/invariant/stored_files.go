@@ -94,7 +94,7 @@ func (c *Checker) onHighWatermarks(n int, f *StoredFile) {
 			continue
 		}
 		switch stored := offsets[p.name]; {
-		case p.isComplete() && stored > max(p.trueHW, r.unbackedHW):
+		case p.isComplete() && stored > p.trueHW:
 			c.r.w23.Fail(-1, c.now, p.where(stored), "n%d stored the high watermark %d for %s, but only the records below offset %d are committed", f.Node, stored, p.name, p.trueHW)
 		case p.hostedOn(n, f.Volume) && r.storedHW.volume == f.Volume && stored < min(r.storedHW.offset, r.hw) &&
 			!c.hasTwin(n, p): // a move drops the entry as soon as its copy has the final name

@@ -46,7 +46,7 @@ func (c *Checker) onTxnWeakness(n int, f *view.Weakness) {
 
 // doubtLoaded doubts all ids of an unregistered coordinator whose records may not last.
 func (c *Checker) doubtLoaded(n int, p *partition, f *view.TxnCoordinatorState) {
-	if r := p.rep(n); p.commitsNothing(r) {
+	if p.rep(n).leadsFork() {
 		for i := range f.Txns {
 			c.doubt(n, p, f.Epoch, weakness.UnregisteredLeader, f.Txns[i].ID, f.Txns[i].ProducerID)
 		}

@@ -10,33 +10,47 @@ import (
 )
 
 // A broker that restarts within its session leads in its old leader epoch until the controller fences it. Only its coordinators
-// write then. If it has lost records, they get the offsets and the leader epoch of the lost ones, so the next leader can't tell that
-// this replica differs from its own.
+// write then, and no client or follower can reach it. It may have forgotten records, or an AlterPartition request that the controller
+// still accepts, because the old broker epoch is valid (Partition.makeLeader).
 //
-// It has also forgotten its AlterPartition request, which the controller still accepts: the old broker epoch is valid. So it can move
-// its high watermark without a replica that joins the ISR and is elected next (Partition.makeLeader). No client sees those records.
+// The log of such a leader is a fork: what it appends, or puts below its high watermark, is committed only if it is elected again.
+// A batch with the leader epoch and offset of a lost one is that batch's twin. No leader can tell twins apart, so the replicas stay
+// different. The rules about a replica are waived up to the end of its fork, until it truncates the fork or the fork is committed.
 
 func (r *replica) leadsUnregistered() bool { return r.leading && r.unregistered == r.epoch+1 }
 
-// commitsNothing reports whether a replica is an unregistered leader whose records the next leader may lack.
-func (p *partition) commitsNothing(r *replica) bool {
-	return r.leadsUnregistered() && (r.match < p.trueHW || r.forgotExpansion)
+// leadsFork reports whether a replica is an unregistered leader that has forgotten something.
+func (r *replica) leadsFork() bool { return r.leadsUnregistered() && r.forgot }
+
+func (r *replica) hasFork() bool { return r.fork.From < r.fork.To }
+
+func (r *replica) extendFork(from, to int64) {
+	if r.hasFork() {
+		from, to = min(from, r.fork.From), max(to, r.fork.To)
+	}
+	r.fork = checks.Range{From: from, To: to}
 }
 
-// mayExpand reports whether an AlterPartition request that expands the ISR may still be in flight when a broker becomes leader.
-func (p *partition) mayExpand(f *view.BecameLeader) bool {
-	return len(p.proposed.Added) > 0 && p.proposed.LeaderEpoch == f.LeaderEpoch && p.proposed.PartitionEpoch >= f.PartitionEpoch
+// beginsFork reports whether a new leader is unregistered, and has forgotten committed records or an expansion of its ISR.
+func (c *Checker) beginsFork(p *partition, r *replica, f *view.BecameLeader) bool {
+	if !r.leadsUnregistered() {
+		return false
+	}
+	mayExpand := len(p.proposed.Added) > 0 && p.proposed.LeaderEpoch == f.LeaderEpoch && p.proposed.PartitionEpoch >= f.PartitionEpoch
+	r.forgot = r.match < p.trueHW || len(f.ISR) == 1 && mayExpand
+	r.wrongEpochs = r.wrongEpochs || p.beginsEarly(f.LeaderEpoch, r.end)
+	return r.forgot && c.f.Excuse(weakness.UnregisteredLeader, "W2")
 }
 
-// explainByUnregistered is checks.Findings.Explain. It covers the replica of the node whose fact is being checked.
-func (c *Checker) explainByUnregistered(rule, name string) weakness.Kind {
+// explainByFork is checks.Findings.Explain. It covers the replica of the node whose fact is being checked.
+func (c *Checker) explainByFork(v checks.Violation) weakness.Kind {
 	const k = weakness.UnregisteredLeader
 	n := slices.IndexFunc(c.nodes, func(o node) bool { return o.id == c.subject.node })
-	for _, p := range c.byName[name] {
-		if n < 0 || n >= len(p.reps) || !k.ExcusesIn(weakness.Replica, rule) {
+	for _, p := range c.byName[v.Partition] {
+		if n < 0 || n >= len(p.reps) || !k.ExcusesIn(weakness.Replica, v.Rule) {
 			continue
 		}
-		if r := &p.reps[n]; r.diverges() || p.commitsNothing(r) || r.match < r.unbackedHW && rule == "W22" || r.wrongEpochs && rule == "W19" {
+		if r := &p.reps[n]; r.hasFork() && v.Offset <= r.fork.To || r.wrongEpochs && v.Rule == "W19" {
 			return k
 		}
 	}
@@ -54,22 +68,16 @@ func (l *logModel) beginsEarly(epoch int32, start int64) bool {
 	return false
 }
 
-// leadsWithoutRecords excuses W2 for an unregistered leader that lacks committed records.
-func (c *Checker) leadsWithoutRecords(p *partition, r *replica) bool {
-	return r.leadsUnregistered() && r.match < p.trueHW && c.f.Excuse(weakness.UnregisteredLeader, "W2")
-}
-
-// onUnregisteredAppend notes a batch that takes the place of records which the leader has lost.
+// onUnregisteredAppend notes a batch that takes the place of records which the leader has forgotten.
 func (c *Checker) onUnregisteredAppend(n int, p *partition, b view.Batch) {
 	r, known := p.rep(n), &p.epochLog(b.LeaderEpoch).batches
-	reused := known.Len() > 0 && known.At(known.Len()-1).Last >= b.Base
-	if reused && c.f.Excuse(weakness.UnregisteredLeader, "W1") {
-		p.twins = append(p.twins, &knownBatch{Batch: b})
-	} else if r.match >= p.trueHW {
-		return
+	if known.Len() > 0 && known.At(known.Len()-1).Last >= b.Base {
+		p.twins, r.forgot = append(p.twins, &knownBatch{Batch: b}), true
 	}
-	r.overwrite(b)
-	c.note(n, p, checks.Weakness{Kind: weakness.UnregisteredLeader, Ranges: []checks.Range{{From: b.Base, To: b.Last + 1}}})
+	if r.forgot || r.match < p.trueHW {
+		r.extendFork(b.Base, b.Last+1)
+		c.note(n, p, checks.Weakness{Kind: weakness.UnregisteredLeader, Ranges: []checks.Range{{From: b.Base, To: b.Last + 1}}})
+	}
 }
 
 // noteUnreported finds the batches that an unregistered leader had written, but not reported, when its process ended.
@@ -110,17 +118,17 @@ func (l *logModel) twin(b view.Batch) *knownBatch {
 	return nil
 }
 
-func (r *replica) overwrite(b view.Batch) {
-	if !r.diverges() {
-		r.overwritten = checks.Range{From: b.Base, To: b.Last + 1}
+// passesTwins reports whether a batch of a replica differs from the committed one only as a twin. It then joins the replica's fork.
+func (l *logModel) passesTwins(r *replica, own, committed view.Batch) bool {
+	if l.twin(own) == nil && (l.twin(committed) == nil || own.LeaderEpoch > committed.LeaderEpoch) {
+		return false
 	}
-	r.overwritten = checks.Range{From: min(r.overwritten.From, b.Base), To: max(r.overwritten.To, b.Last+1)}
+	r.extendFork(min(own.Base, committed.Base), max(own.Last, committed.Last)+1)
+	r.differs(min(own.Last+1, l.trueHW))
+	return true
 }
 
-// diverges reports whether a replica may differ from the others at offsets that an unregistered leader has overwritten.
-func (r *replica) diverges() bool { return r.overwritten.From < r.overwritten.To }
-
-// Misaligned counts the replicas with such records that the committed log can't continue, so that they never fetch again
+// Misaligned counts the replicas with a fork that the committed log can't continue, so that they never fetch again
 // (UnexpectedAppendOffsetException).
 func (c *Checker) Misaligned(k checks.Part) int {
 	p := c.index[partKey{view.TopicID(k.Topic), k.Partition}]
@@ -132,7 +140,7 @@ func (c *Checker) Misaligned(k checks.Part) int {
 		r := &p.reps[n]
 		i := p.committedAt(r.end)
 		last, _ := batchAt(r.log, r.end-1)
-		if has(p.reg.replicas, c.id(n)) && r.diverges() && i < p.committed.Len() &&
+		if has(p.reg.replicas, c.id(n)) && r.hasFork() && i < p.committed.Len() &&
 			(p.committed.At(i).Base < r.end || p.committed.At(i).LeaderEpoch < last.LeaderEpoch) {
 			count++
 		}
@@ -140,30 +148,12 @@ func (c *Checker) Misaligned(k checks.Part) int {
 	return count
 }
 
-// noteOverwritten excuses W3 for a follower whose leader has accepted a fetch after such records, although only one of them has them.
-func (c *Checker) noteOverwritten(p *partition, leader, r *replica, fetched int64) {
-	for _, t := range p.twins {
-		own, _ := batchAt(r.log, t.Base)
-		if theirs, _ := batchAt(leader.log, t.Base); theirs == t.Batch && own != t.Batch && own.LeaderEpoch <= t.LeaderEpoch && own.Last >= t.Base && max(own.Last, t.Last) < fetched {
-			r.overwrite(own)
-			r.overwrite(t.Batch)
-		}
-	}
-	if to := r.overwritten.To; r.diverges() && r.differed < to && to <= fetched && c.f.Excuse(weakness.UnregisteredLeader, "W3") {
-		r.differs(to)
-		p.follow(r)
-	}
-}
-
-// noteOverwrittenLeader handles a new leader with such records. Its coordinator loads a wrong state, unless later records have
-// replaced all keys of both versions. That ends an era, and makes the log untrusted.
-func (c *Checker) noteOverwrittenLeader(p *partition, r *replica, f *view.BecameLeader) {
-	end := checks.EraEnd{Part: p.part(), Epoch: f.LeaderEpoch, Offset: r.overwritten.From, FromSeq: r.lostBy.seq, Ranges: []checks.Range{r.overwritten}}
-	c.divergent = append(c.divergent, end) // without a loss case it only lets followers copy these records
-	if p.state != checks.Untrusted && !p.supersedes(r.overwritten) {
+// noteForkElected handles a new leader with other twins than the committed ones. Its coordinator loads a wrong state, unless later
+// records have replaced all keys of both versions. That ends an era, and makes the log untrusted.
+func (c *Checker) noteForkElected(p *partition, r *replica, epoch int32) {
+	if p.state != checks.Untrusted && !p.supersedes(r.fork) {
 		c.lower(&p.logModel, checks.Untrusted)
-		end.Case, end.Ranges = string(weakness.UnregisteredLeader), nil
-		c.corruptLoads = append(c.corruptLoads, end)
+		c.corruptLoads = append(c.corruptLoads, checks.EraEnd{Part: p.part(), Epoch: epoch, Offset: r.fork.From, FromSeq: r.lostBy.seq, Case: string(weakness.UnregisteredLeader)})
 	}
 }
 

@@ -203,7 +203,7 @@ func TestAFollowerCopiesOverwrittenRecordsAfterACompactedGap(t *testing.T) {
 			s.sell(bytestest.Keyed(o, o, 0, -1, bytestest.Rec{Offset: o, Key: "k", Value: "v"}))
 		}
 		p := s.part()
-		s.divergent = []checks.EraEnd{{Part: p.part(), Offset: overwritten, Ranges: []checks.Range{{From: overwritten, To: overwritten + 1}}}}
+		p.twins = []*knownBatch{{Batch: batch(overwritten, 0)}}
 		p.push(p.rep(s.node(3)), batch(1, 0))
 		s.fact(3, view.HWMoved{TP: tp, To: 2, End: 2})
 		if got := s.broken(t); !slices.Equal(got, want) {
