@@ -167,6 +167,9 @@ func TestLogins(t *testing.T) {
 		func() { logIn("secret", false) },
 		func() { c.Step(&Session{mechanism: "PLAIN"}, c.request(1, false), 0, "\x00ann\x00guess", "", true) },
 		func() {
+			c.Step(&Session{mechanism: "PLAIN"}, c.request(1, false), 0, "admin\x00ann\x00secret", "", true)
+		},
+		func() {
 			c.commit(func(o int64) engine.Fact {
 				return view.CredentialSet{Offset: o, User: "ann", Mechanism: 1, Removed: true}
 			})

@@ -47,11 +47,10 @@ func (c *Checker) Step(s *Session, r *Request, now clock.Instant, message, respo
 	switch {
 	case s.mechanism == "PLAIN":
 		parts := strings.Split(message, "\x00")
-		if len(parts) != 3 || parts[0] != "" && parts[0] != parts[1] {
-			return
+		if last = true; len(parts) == 3 && (parts[0] == "" || parts[0] == parts[1]) { // else PlainSaslServer rejects it
+			password, known := c.cfg.Passwords[parts[1]]
+			user, right = parts[1], known && password == parts[2]
 		}
-		password, known := c.cfg.Passwords[parts[1]]
-		user, right, last = parts[1], known && password == parts[2], true
 	case s.mechanism == "OAUTHBEARER":
 		if !ok || response != "" { // rejected, which depends on the wall clock of the broker
 			return

@@ -354,10 +354,7 @@ func (c *Checker) onMetadata(n int, f *view.MetadataApplied) {
 // eligible checks W10: a member of the ISR is registered, not fenced and not stopping. Exception:
 // without ELR, the last member stays in the ISR while the partition has no leader.
 func (c *Checker) eligible(p *partition, m int32) {
-	b := c.broker(m)
-	if b == nil {
-		return
-	}
+	b := cmp.Or(c.broker(m), &node{})
 	c.r.w10.Evaluated++
 	if b.registered && !b.fenced && !b.stopping {
 		return

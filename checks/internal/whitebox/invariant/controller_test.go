@@ -72,6 +72,7 @@ func TestControllerRules(t *testing.T) {
 			w.fact(1, view.AlterPartitionAccepted{TP: tp, Broker: 1, ISR: []view.ISRMember{{Broker: 2, Epoch: 2}}})
 		}},
 		{name: "W10 fenced broker in the ISR", want: []string{"W10"}, events: func(w *world) { w.broker(2, 2, true, true) }},
+		{name: "W10 an unknown broker in the ISR", want: []string{"W10"}, events: func(w *world) { w.Checker.eligible(w.part(), 9) }},
 		{name: "W10 allowed: it left the ISR first", events: func(w *world) {
 			w.isr(1, 0, 1, 3)
 			w.broker(2, 2, true, true)

@@ -142,6 +142,8 @@ func TestGroupCoordinators(t *testing.T) {
 			w.commits(2, false)
 			w.fact(1, view.GroupWriteConfirmed{Group: "g", What: "offsets", End: w.Checker.part(&groupAt).rep(w.node(1)).hw + 1})
 		})},
+		{name: "a deposed coordinator confirms what it had committed", cfg: single(), events: tell(func(w *world) { w.confirmsDeposed(0) })},
+		{name: "G9 a deposed coordinator confirms more", cfg: single(), want: []string{"G9"}, events: tell(func(w *world) { w.confirmsDeposed(1) })},
 		{name: "G1 a partition with two owners", cfg: single(), want: []string{"G1"}, events: tell(func(w *world) { w.assigns(1, []int32{0, 1}, []int32{1}) })},
 		{name: "G1 two members with one group.instance.id", cfg: single(), want: []string{"G1"}, events: tell(func(w *world) { i := "i"; w.assignsTo(&i, 1, []int32{0}, []int32{1}) })},
 		{name: "G1 a generation decreases", cfg: single(), want: []string{"G1"}, events: tell(func(w *world) { w.assigns(2, []int32{0}); w.assigns(1, []int32{0}) })},
@@ -244,4 +246,12 @@ func TestAllValuesOfALoadedGroupAreCompared(t *testing.T) {
 		{name: "G9 another session timeout", want: []string{"G9"}, cfg: single(), events: load(func(d *view.GroupDetails) { d.Members[0].SessionMs = 5 })},
 		{name: "G9 another assignment", want: []string{"G9"}, cfg: single(), events: load(func(d *view.GroupDetails) { d.Members[0].Assigned = 1 })},
 	})
+}
+
+// confirmsDeposed lets the coordinator become a follower, and then confirm a write that ends some records above its high watermark.
+func (w *world) confirmsDeposed(above int64) {
+	w.commits(2, false)
+	hw := w.Checker.part(&groupAt).rep(w.node(1)).hw
+	w.fact(1, view.BecameFollower{TP: groupAt, LeaderEpoch: 1, Leader: -1, End: hw, HW: hw})
+	w.fact(1, view.GroupWriteConfirmed{Group: "g", What: "offsets", End: hw + above})
 }

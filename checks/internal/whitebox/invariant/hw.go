@@ -29,7 +29,9 @@ func (c *Checker) onHW(n int, f *view.HWMoved) {
 		c.r.w5.Fail(-1, c.now, p.where(f.To), "n%d, follower of %s in leader epoch %d, decreased its high watermark from %d to %d without a new leader epoch, truncation or restart",
 			c.id(n), p.name, f.LeaderEpoch, f.From, f.To)
 	}
-	r.hw, r.storedHW.offset = f.To, min(r.storedHW.offset, f.To)
+	if r.hw, r.storedHW.offset = f.To, min(r.storedHW.offset, f.To); f.Leader {
+		r.ledHW = f.To
+	}
 	if !f.Leader && f.To > f.From && p.leaderHas(f.LeaderEpoch, f.To) {
 		r.hwGiven = true // from now on it follows the leader's high watermark, which never goes back
 	}

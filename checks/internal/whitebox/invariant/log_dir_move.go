@@ -27,11 +27,10 @@ func (c *Checker) onCopyContinues(n int, f *view.CopyContinues) {
 	p := c.part(&f.TP)
 	r := p.rep(n)
 	b, there := batchAt(r.log, f.End-1)
-	if !there || f.End <= r.start {
-		return
-	}
-	c.r.w1.Evaluated++
-	if b.LeaderEpoch != f.LastEpoch {
+	switch c.r.w1.Evaluated++; {
+	case f.End > r.end:
+		c.r.w1.Fail(-1, c.now, p.where(r.end), "n%d continues its copy of %s at offset %d, but the original ends at offset %d", c.id(n), p.name, f.End, r.end)
+	case there && f.End > r.start && b.LeaderEpoch != f.LastEpoch:
 		c.r.w1.Fail(-1, c.now, p.where(f.End-1), "n%d continues its copy of %s after offset %d from leader epoch %d, but the original has this offset from leader epoch %d",
 			c.id(n), p.name, f.End-1, f.LastEpoch, b.LeaderEpoch)
 	}

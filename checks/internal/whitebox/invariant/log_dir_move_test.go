@@ -65,6 +65,10 @@ func TestACopyAgreesWithItsOriginal(t *testing.T) {
 			w.append(0, 1)
 			w.fact(1, view.CopyContinues{TP: tp, End: 1, LastEpoch: 1})
 		}},
+		{name: "W1 a copy continues beyond its original", want: []string{"W1"}, events: func(w *world) {
+			w.append(0, 1)
+			w.fact(1, view.CopyContinues{TP: tp, End: 2})
+		}},
 		{name: "an unregistered leader wrote that record", events: func(w *world) {
 			w.append(0, 1)
 			w.part().rep(w.node(1)).extendFork(0, 1)

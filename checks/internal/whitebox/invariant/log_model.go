@@ -77,6 +77,7 @@ type replica struct {
 	leading    bool
 	epoch      int32
 	epochStart int64
+	ledHW      int64 // its latest high watermark as a leader
 	hwGiven    bool  // it has followed the leader's high watermark since the last role change, truncation or restart
 	admitted   int64 // broker epoch in which it last proved that it has all committed records; -1 none
 	// admittedEarly is the latest process that caught up before it had registered, and so without a broker epoch.

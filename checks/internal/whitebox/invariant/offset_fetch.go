@@ -91,14 +91,14 @@ func (g *groupsOf) whyWrongOffset(f *view.GroupOffsetsFetched, o *view.FetchedOf
 }
 
 // onConfirmed checks G9 for offsets and assignments that a coordinator confirms to clients: they are
-// committed in the log, so that no failover loses them.
+// committed in the log, so that no failover loses them. A deposed coordinator may still confirm what it had committed as the leader.
 func (c *Checker) onConfirmed(n int, f *view.GroupWriteConfirmed) {
-	p := c.coordinatedBy(n, checks.GroupTopic, f.Partition, f.Epoch)
+	p := c.named(bytes.NamedPartition{Topic: checks.GroupTopic, Partition: f.Partition})
 	if p == nil {
 		return
 	}
 	c.r.g9.Evaluated++
-	if hw := p.rep(n).hw; hw < f.End {
+	if hw := p.rep(n).ledHW; hw < f.End {
 		c.r.g9.Fail(-1, c.now, p.where(hw), "n%d, coordinator of %s in leader epoch %d, confirmed %s of group %q to a client, but the records end at offset %d and the high watermark is only %d",
 			c.id(n), p.name, f.Epoch, f.What, f.Group, f.End, hw)
 	}

@@ -148,7 +148,7 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 	p := c.part(&f.TP)
 	r := p.rep(n)
 	r.seen, r.open, r.leading, r.hwGiven = true, true, true, false
-	r.epoch, r.epochStart, r.hw = f.LeaderEpoch, f.Start, f.HW
+	r.epoch, r.epochStart, r.hw, r.ledHW = f.LeaderEpoch, f.Start, f.HW, f.HW
 	r.tookRole(f.PartitionEpoch)
 	c.r.w6.Evaluated++
 	if f.HW > f.Start {

@@ -296,9 +296,6 @@ func (c *Checker) onQuorumHW(n int, f *view.QuorumHW) {
 // leader's own log.
 func (c *Checker) majority(n int, f *view.QuorumHW, last view.Batch) {
 	voters := c.meta.votersOf(c.meta.rep(n), c.cfg.Voters)
-	if len(voters) == 0 {
-		return
-	}
 	ids, durable := []int32{}, []int32{}
 	for _, v := range voters {
 		ids = append(ids, v.ID)
