@@ -64,16 +64,18 @@ func TestStoredDeletionsPreventAMissedDeletion(t *testing.T) {
 	}
 }
 
-// Apache Kafka ends this plan with different replicas, too.
+// Apache Kafka violates the expected rules of these plans.
 func TestAnUnregisteredLeaderOverwritesRecordsUnlessRepaired(t *testing.T) {
-	f := storedplans.WithPrefix(t, "kafka/leader-before-registration")[0].Parse(t)
-	f.Plan.Engine = nil
-	if r := run.Run(f.Plan, run.RunOptions{}); r.Failed() || r.Excused[weakness.UnregisteredLeader.Key()]["C1"] == 0 {
-		t.Errorf("%s; excused: %v", r.Sentence(), r.Excused)
-	}
-	f.Plan.Set(configs.WeaknessesRepaired, "true")
-	if r := run.Run(f.Plan, run.RunOptions{}); r.Failed() || len(r.Weaknesses)+len(r.Excused) > 0 {
-		t.Errorf("repaired: %s; weaknesses: %v; excused: %v", r.Sentence(), r.Weaknesses, r.Excused)
+	for _, name := range []string{"kafka/leader-before-registration", "kafka/unregistered-leader-never-fetches"} {
+		f := storedplans.WithPrefix(t, name)[0].Parse(t)
+		f.Plan.Engine = nil
+		if r := run.Run(f.Plan, run.RunOptions{}); r.Failed() || r.Excused[weakness.UnregisteredLeader.Key()][f.Expect[0]] == 0 {
+			t.Errorf("%s: %s; excused: %v", name, r.Sentence(), r.Excused)
+		}
+		f.Plan.Set(configs.WeaknessesRepaired, "true")
+		if r := run.Run(f.Plan, run.RunOptions{}); r.Failed() || len(r.Weaknesses)+len(r.Excused) > 0 {
+			t.Errorf("%s, repaired: %s; weaknesses: %v; excused: %v", name, r.Sentence(), r.Weaknesses, r.Excused)
+		}
 	}
 }
 

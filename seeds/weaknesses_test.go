@@ -14,16 +14,17 @@ import (
 
 // otherPlans names the plan that triggers a weakness, if that is not weaknesses/NAME.plan. Most also run on Apache Kafka.
 var otherPlans = map[weakness.Kind]string{
-	weakness.MissingMarker:       "kafka/loss-t",
-	weakness.CompactedMarker:     "kafka/loss-t-compacted-marker",
-	weakness.UnregisteredLeader:  "kafka/leader-before-registration",
-	weakness.InterruptedStart:    "kafka/loss-c2-stop-during-start",
-	weakness.RemovedELRMember:    "kafka/loss-x",
-	weakness.UncleanCancellation: "kafka/loss-d-cancelled",
-	weakness.RaisedMinISR:        "kafka/loss-n",
-	weakness.ClearedELR:          "canary-u-nobody-may-lead",
-	weakness.RestoredRecords:     "kafka/loss-s",
-	weakness.DeletedTopic:        "kafka/loss-r-old-position",
+	weakness.MissingMarker:        "kafka/loss-t",
+	weakness.CompactedMarker:      "kafka/loss-t-compacted-marker",
+	weakness.UnregisteredLeader:   "kafka/leader-before-registration",
+	weakness.InterruptedStart:     "kafka/loss-c2-stop-during-start",
+	weakness.RemovedELRMember:     "kafka/loss-x",
+	weakness.UncleanCancellation:  "kafka/loss-d-cancelled",
+	weakness.RaisedMinISR:         "kafka/loss-n",
+	weakness.ClearedELR:           "canary-u-nobody-may-lead",
+	weakness.RestoredRecords:      "kafka/loss-s",
+	weakness.LateShareStateChange: "kafka/late-share-state-change",
+	weakness.DeletedTopic:         "kafka/loss-r-old-position",
 }
 
 func TestAPlanProvokesEachWeakness(t *testing.T) {

@@ -76,7 +76,8 @@ func (s *Set) addUncertainOffsets(h *history.History, a *checks.Allowances) {
 			if i := slices.IndexFunc(missing, func(u checks.Weakness) bool { return u.Commits == nil || slices.Contains(u.Commits[name], e.Offset) }); i >= 0 {
 				kind := Kind{missing[i].Kind, weakness.Offsets}
 				s.Add(kind, at.group, at.part, min(committed[at], e.Offset), max(committed[at], e.Offset))
-				s.Add(kind, at.group, checks.Part{}, All, All) // a member waits for the offsets of all its partitions at once
+				// A member waits for the offsets of all its partitions at once.
+				s.periods = append(s.periods, checks.Weakness{Kind: kind.Weakness, GroupNumber: at.group, At: e.At, Until: cmp.Or(missing[i].Until, clock.Never)})
 			}
 		}
 	}

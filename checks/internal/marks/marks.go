@@ -3,9 +3,10 @@
 //
 // # Ranges
 //
-//   - Records of a transaction without its own marker: for V5, V7 and W17 the whole partition counts. After a missing marker in
+//   - Records of a transaction without its own marker: for V5 and V7 the whole partition counts. After a missing marker in
 //     __consumer_offsets, no consumer has to reach the end of its partition until the marker arrives.
-//   - Offsets of such a transaction run from the group's previous commit to its own. For G3 they cover the whole group.
+//   - Offsets of such a transaction run from the group's previous commit to its own. Its members may lack
+//     partitions (G3) until the marker arrives.
 //   - Restored records run to the end of the deleted records that reappeared. If they differ from the committed ones, an era
 //     ends for the log, linearizability and share group rules in that partition.
 //   - A deleted partition only lets a consumer move back under L6.
@@ -30,8 +31,7 @@ import (
 // All stands for all offsets of a partition. Only the mark of a whole partition covers it.
 const All = -1
 
-// scope is a partition as a group reads it. With group 0 it is the partition itself, for all its readers. Without a
-// partition it is the group itself.
+// scope is a partition as a group reads it. With group 0 it is the partition itself, for all its readers.
 type scope struct {
 	group int32
 	part  checks.Part

@@ -76,6 +76,20 @@ func TestTheCommitOfAKeeperIsUncertainWithoutItsMarker(t *testing.T) {
 	}
 }
 
+func TestMembersWaitForAMissingMarkerOnlyUntilItArrives(t *testing.T) {
+	h, offsets := histest.New(), history.TopicID{22}
+	h.Add(history.Event{At: 5, Kind: history.TxnOffsets, Group: 4, Topic: histest.Topic, Offset: 30})
+	s := WithGroups(&h.History, &checks.Allowances{
+		Topics:   map[history.TopicID]checks.KnownTopic{offsets: {Topic: checks.Topic{Name: checks.GroupTopic}}},
+		Unmarked: []checks.Weakness{{Kind: weakness.MissingMarker, Part: checks.Part{Topic: offsets}, Until: 20}},
+	}, &checks.Findings{})
+	for at, want := range map[clock.Instant]bool{4: false, 20: true, 21: false} {
+		if got := s.ExcuseDuring("G3", 4, histest.Part, at, at); got != want {
+			t.Errorf("at %d: excused is %v", at, got)
+		}
+	}
+}
+
 func TestADelayedJoinMarksOnlyWhatBothOwnersRead(t *testing.T) {
 	h, other := histest.New(), checks.Part{Topic: histest.Topic, Partition: 1}
 	add := func(at clock.Instant, client int32, kind history.Kind, offset int64) {

@@ -34,7 +34,7 @@ func in(s Scope, rules string) Excuse { return Excuse{s, strings.Fields(rules)} 
 
 // wrongMarker is for records that lack the marker of their own transaction: they have another one, or none.
 func wrongMarker(more ...Excuse) []Excuse {
-	return append(more, in(Records, "T1 T2 T4 T6 T7 T8 V5 V6 V7 V18 W17"), in(Outputs, "T8"), in(Offsets, "G3 G4 G6 G10 T1 T8 V7"))
+	return append(more, in(Records, "T1 T2 T4 T6 T7 T8 V5 V6 V7 V18"), in(Outputs, "T8"), in(Offsets, "G4 G6 G10 T1 T8 V7"), in(Group, "G3"))
 }
 
 const abortHanging = "alert on the last stable offset, and end a hanging transaction with kafka-transactions.sh abort"
@@ -46,7 +46,7 @@ var table = []Row{
 		Helps:  "never stop all in-sync replicas of a partition at once; " + abortHanging,
 	},
 	{
-		Kind: CompactedMarker, Case: "T", Excuses: wrongMarker(), Avoidable: true,
+		Kind: CompactedMarker, Case: "T", Excuses: wrongMarker(in(Keys, "W17")), Avoidable: true,
 		Effect: "compaction removes a transaction marker before a follower has fetched it",
 		Helps:  "set delete.retention.ms above the longest outage of a broker",
 	},

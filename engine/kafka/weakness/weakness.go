@@ -21,6 +21,7 @@ type Scope string
 // The scopes. Package marks derives the exact offsets from the history.
 const (
 	Records     Scope = "the affected offsets"
+	Keys        Scope = "the keys of the affected records"
 	Outputs     Scope = "inputs whose outputs are affected"
 	Offsets     Scope = "inputs of an affected offset commit"
 	Partition   Scope = "the partition"

@@ -276,7 +276,7 @@ func (c *checker) checkComplete(g *group) {
 	if g.reader == 0 || c.faulty && c.a.Recovered == 0 || c.at <= since.Add(c.settle) {
 		return
 	}
-	if g.transacts && c.markersLost || c.marks.Excuse("G3", g.id, checks.Part{}, marks.All) {
+	if g.transacts && c.markersLost {
 		return // a new owner waits for its offsets as long as a transactional commit is pending (KIP-447)
 	}
 	c.r.g3.Evaluated++

@@ -22,6 +22,7 @@ type cleaned struct {
 	// missedMarkers lists the markers that compaction removed before a replica with their records had fetched them.
 	// On that replica the producer's next marker ends the transaction, so its cleaner may keep other records.
 	missedMarkers []missedMarker
+	missedKeys    []uint64 // of the records of those transactions
 	// replicas is Untrusted if the same has happened to a tombstone, so that a replica may keep a deleted record.
 	replicas checks.LogState
 	reached  int64 // the highest offset up to which a replica was compacted
@@ -121,7 +122,7 @@ func (c *Checker) whyKept(log *cleaned, o *knownBatch, r *keyedRecord) string {
 		}
 	}
 	switch {
-	case r.key == 0, r.tombstone && expired, len(log.missedMarkers) > 0 && c.f.Excuse(weakness.CompactedMarker, "W17"):
+	case r.key == 0, r.tombstone && expired, slices.Contains(log.missedKeys, r.key) && c.f.Excuse(weakness.CompactedMarker, "W17"):
 		return ""
 	case !r.tombstone:
 		return fmt.Sprintf("the record at offset %d, but min.compaction.lag.ms has not passed for any later record with its key", r.offset)
@@ -281,6 +282,9 @@ func (c *Checker) noteMissedMarker(n int, p *partition, marker *knownBatch) {
 		}
 		if x := r.cleanedAt(b.Base); x == nil || len(x.left) > 0 {
 			ranges = append(ranges, checks.Range{From: b.Base, To: b.Last + 1})
+			for _, record := range o.records {
+				p.cleaned.missedKeys = append(p.cleaned.missedKeys, record.key)
+			}
 		}
 	}
 	if len(ranges) > 0 {

@@ -56,6 +56,17 @@ func TestCompactionOfTransactions(t *testing.T) {
 	}
 }
 
+func TestAMissedMarkerExcusesOnlyTheKeysOfItsTransaction(t *testing.T) {
+	for key, excused := range map[uint64]bool{1: true, 2: false} {
+		c := New(checks.Config{Topics: []checks.Topic{{Name: checks.GroupTopic, Replication: 1, Compacted: true}}})
+		log := c.part(&groupAt).cleaned
+		log.missedMarkers, log.missedKeys = []missedMarker{{}}, []uint64{1}
+		if why := c.whyKept(log, &knownBatch{}, &keyedRecord{key: key}); (why == "") != excused {
+			t.Errorf("a record with key %d must stay: %q", key, why)
+		}
+	}
+}
+
 // The marker of a transaction is removed when none of its records is left, and not before.
 func TestMarkersStayLongerThanTheirRecords(t *testing.T) {
 	one := func(o int64, key, value string) []byte {
