@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -75,12 +76,12 @@ func (c *Coordinator) Delete(id string, done func(code int16)) {
 
 func (c *Coordinator) deleteRecords(id string, done func(code int16)) {
 	g := c.groups[id]
-	if g == nil {
-		done(groupNotFound)
-		return
-	}
-	if !g.empty() {
-		done(nonEmptyGroup)
+	if g == nil || !g.empty() {
+		refusal := nonEmptyGroup
+		if g == nil {
+			refusal = groupNotFound
+		}
+		c.whenCommitted(func(code int16) { done(cmp.Or(code, refusal)) })
 		return
 	}
 	r := removal{why: removedByRequest}

@@ -15,6 +15,7 @@
 //     its record
 //   - a response that depends on a record waits until that is committed: no offset or
 //     assignment that a client has received can be lost
+//   - an error that Kafka's coordinator returns as a result waits for earlier records, too; one that it throws doesn't
 //   - each request gets exactly one response, also if the coordinator moves to another broker
 //   - members are in the iteration order of Kafka's hash tables, and groups are sorted by name:
 //     no order depends on a Go map

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -14,13 +15,13 @@ func (c *Coordinator) Heartbeat(req *kmsg.HeartbeatRequest, done func(*kmsg.Hear
 	c.emitSeen(req.Group, req.MemberID)
 	resp := kmsg.NewPtrHeartbeatResponse()
 	resp.Version = req.Version
-	if resp.ErrorCode = c.heartbeat(req); resp.ErrorCode != 0 {
+	if resp.ErrorCode = c.heartbeat(req); resp.ErrorCode != 0 && resp.ErrorCode != rebalanceInProgress {
 		done(resp)
 		return
 	}
-	// If the coordinator cannot commit records, its members must look for another coordinator.
+	// If the coordinator cannot commit records, its members must look for another coordinator, and not join again here.
 	c.whenCommitted(func(code int16) {
-		resp.ErrorCode = code
+		resp.ErrorCode = cmp.Or(code, resp.ErrorCode)
 		done(resp)
 	})
 }
@@ -100,7 +101,7 @@ func (c *Coordinator) Leave(req *kmsg.LeaveGroupRequest, done func(*kmsg.LeaveGr
 	if len(left) > 0 && g.phase != empty {
 		c.rebalance(g, "explicit `LeaveGroup` request for ("+strings.Join(left, ", ")+") members.")
 	}
-	if len(left) == 0 {
+	if g == nil {
 		respond(responses, 0)
 		return
 	}

@@ -1,6 +1,8 @@
 package group
 
 import (
+	"cmp"
+	"slices"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -85,4 +87,33 @@ func deref(s *string) string {
 		return ""
 	}
 	return *s
+}
+
+// An isolated coordinator can't commit. If it answered these requests, its members would go on rebalancing there.
+func TestErrorsThatKafkaReturnsWaitForPendingWrites(t *testing.T) {
+	for _, outcome := range []int16{0, coordinatorNotAvailable} {
+		w := newWorld(t)
+		a := w.stableGroup("g", 1)[0]
+		w.autoCommit = false
+		a.commitOffset(0, 1)
+		b := w.classicClient("g").joinGroup()
+
+		var got []int16
+		beat := func(id string) {
+			req := &kmsg.HeartbeatRequest{Version: 4, Group: "g", MemberID: id, Generation: a.generation}
+			w.c.Heartbeat(req, func(r *kmsg.HeartbeatResponse) { got = append(got, r.ErrorCode) })
+		}
+		beat(a.id)
+		w.c.Leave(&kmsg.LeaveGroupRequest{Group: "g", MemberID: "gone"}, func(r *kmsg.LeaveGroupResponse) { got = append(got, r.ErrorCode) })
+		w.c.Delete("g", func(code int16) { got = append(got, code) })
+		beat("gone") // Kafka throws this error, so it comes first
+		w.commit(outcome)
+		want := []int16{unknownMember, cmp.Or(outcome, rebalanceInProgress), cmp.Or(outcome, unknownMember), cmp.Or(outcome, nonEmptyGroup)}
+		if !slices.Equal(got, want) {
+			t.Errorf("the write ends with %d: got %v, want %v", outcome, got, want)
+		}
+		if (b.join == nil) != (outcome == 0) || b.join != nil && b.join.ErrorCode != outcome {
+			t.Errorf("the write ends with %d: the waiting JoinGroup gets %+v", outcome, b.join)
+		}
+	}
 }

@@ -59,7 +59,9 @@ func InvalidJoin(req *kmsg.JoinGroupRequest, s Settings) int16 {
 // (GroupMetadataManager.classicGroupJoinToClassicGroup).
 func (c *Coordinator) Join(req *kmsg.JoinGroupRequest, from Client, done func(*kmsg.JoinGroupResponse)) {
 	c.emitSeen(req.Group, req.MemberID)
-	j := c.newJoinRequest(req, from, done)
+	response := waitingResponse[*kmsg.JoinGroupResponse]{done}
+	j := c.newJoinRequest(req, from, response.send)
+	defer response.failWithPendingWrites(c, func(code int16) { j.respondError("", code) })
 	s := c.env.Settings()
 	if code := InvalidJoin(req, s); code != 0 {
 		j.respondError(j.id, code)

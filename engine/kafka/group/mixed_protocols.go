@@ -275,12 +275,10 @@ func (c *Coordinator) leaveClassicMembers(g *consumerGroup, members []kmsg.Leave
 		}
 		responses = append(responses, a)
 	}
-	if len(leaving) == 0 {
-		done(responses, 0)
-		return
-	}
 	respond := func(code int16) { done(responses, code) }
-	if code := c.removeMembers(g, leaving, goneLeft, respond); code != 0 {
+	if len(leaving) == 0 {
+		c.whenCommitted(respond)
+	} else if code := c.removeMembers(g, leaving, goneLeft, respond); code != 0 {
 		respond(code)
 	}
 }

@@ -59,6 +59,28 @@ func (c *Coordinator) whenCommitted(done func(code int16)) {
 	c.log.WhenCommitted(func(code int16) { c.pending.complete(ticket, code) })
 }
 
+// waitingResponse is the response to a JoinGroup or SyncGroup, which waits for other members. If the writes that are
+// pending at its arrival fail first, the client gets their error. The group doesn't notice that, as in Kafka, so its own
+// response is then dropped.
+type waitingResponse[R any] struct{ done func(R) }
+
+func (w *waitingResponse[R]) send(r R) {
+	if done := w.done; done != nil {
+		w.done = nil
+		done(r)
+	}
+}
+
+func (w *waitingResponse[R]) failWithPendingWrites(c *Coordinator, refuse func(code int16)) {
+	if w.done != nil {
+		c.whenCommitted(func(code int16) {
+			if code != 0 {
+				refuse(code)
+			}
+		})
+	}
+}
+
 // ignoreResult is the done function of writes without a waiting request. If such a write is
 // lost, the coordinator is replaced, too.
 func ignoreResult(int16) {}

@@ -23,10 +23,12 @@ func syncError(code int16) kmsg.SyncGroupResponse {
 // part of it (GroupMetadataManager.classicGroupSyncToClassicGroup).
 func (c *Coordinator) Sync(req *kmsg.SyncGroupRequest, done func(*kmsg.SyncGroupResponse)) {
 	c.emitSeen(req.Group, req.MemberID)
+	response := waitingResponse[*kmsg.SyncGroupResponse]{done}
 	respond := func(r kmsg.SyncGroupResponse) {
 		r.Version = req.Version
-		done(&r)
+		response.send(&r)
 	}
+	defer response.failWithPendingWrites(c, func(code int16) { respond(syncError(code)) })
 	if g, ok := c.groups[req.Group].(*consumerGroup); ok && (req.Version < 5 || req.ProtocolType != nil && req.Protocol != nil) {
 		c.syncConsumerGroup(g, req, instanceSince(3, req.Version, req.InstanceID), respond)
 		return
