@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/control/quorum"
@@ -291,9 +292,15 @@ func (c *controller) startControlledShutdown(d *decision, b *image.Broker) {
 	c.h.Logf(engine.Info, "broker %d starts its controlled shutdown", b.ID)
 }
 
-// fenceStaleBrokers fences the brokers whose session has expired. It runs eight times per session
-// timeout.
-func (c *controller) fenceStaleBrokers() {
+// nextFencing is the time between two fencings (PeriodicTask's immediate period). After the controller was paused, the
+// heartbeats that have queued up save the other brokers in this time.
+const nextFencing = 10 * clock.Millisecond
+
+// checkSessions fences one broker whose session has expired. It runs eight times per session timeout.
+func (c *controller) checkSessions() { c.fenceStaleBrokers(1) }
+
+// fenceStaleBrokers fences at most so many brokers whose session has expired.
+func (c *controller) fenceStaleBrokers(most int) {
 	if !c.active {
 		return
 	}
@@ -302,9 +309,12 @@ func (c *controller) fenceStaleBrokers() {
 	for _, b := range c.workingImage.Brokers() {
 		switch s := c.sess.of(b.ID); {
 		case c.sess.valid(b.ID, c.h.Now(), c.cfg.SessionTimeout):
+		case !b.Fenced && most == 0:
+			c.arm(&c.staleTimer, nextFencing)
 		case !b.Fenced:
 			if !c.bugEXT09(d, b) {
 				c.fence(d, b)
+				most--
 			}
 			if s != nil {
 				s.expired, s.lastContact = true, noContact

@@ -10,6 +10,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/image"
+	"trial/internal/xslices"
 )
 
 // ready runs the cluster until all brokers are unfenced in the images of all nodes.
@@ -102,6 +103,22 @@ func TestASilentBrokerIsFencedAfterItsSessionAndLosesItsLeaderships(t *testing.T
 		}
 	}
 	w.rules.check()
+}
+
+func TestQueuedHeartbeatsSaveBrokersAfterAPauseOfTheController(t *testing.T) {
+	w := newWorld(t, 2, 1, 5, true).start()
+	w.ready(clock.Second)
+	w.Pause(1)
+	w.Run(12 * clock.Second)
+	w.Resume(1)
+	most := 0
+	w.Reaches(clock.Second, func() bool {
+		most = max(most, xslices.Count(w.image().Brokers(), func(b *image.Broker) bool { return b.Fenced }))
+		return false
+	})
+	if most != 1 {
+		t.Errorf("%d brokers were fenced, want one", most)
+	}
 }
 
 func leads(im *image.Image, id int32) bool {

@@ -73,7 +73,7 @@ type cleanEpoch struct {
 
 func newController(n *Node) *controller {
 	c := &controller{n: n, h: n.h, cfg: &n.cfg, placementStream: n.h.Stream("placement"), topicIDStream: n.h.Stream("topic-ids")}
-	c.staleTimer.Class, c.staleTimer.Fire = timers.BrokerSession, c.fenceStaleBrokers
+	c.staleTimer.Class, c.staleTimer.Fire = timers.BrokerSession, c.checkSessions
 	c.idleTimer.Class, c.idleTimer.Fire = timers.NoOpRecord, c.writeNoOp
 	c.staleTimer.Parks, c.idleTimer.Parks = true, true
 	c.balanceTimer.Class, c.balanceTimer.Fire = timers.LeaderBalance, c.onBalance

@@ -12,6 +12,6 @@ func (n *Node) EndOldSession(id int32, current [16]byte) bool {
 		return false
 	}
 	c.sess.of(id).lastContact = noContact
-	c.fenceStaleBrokers()
+	c.fenceStaleBrokers(len(c.workingImage.Brokers()))
 	return true
 }

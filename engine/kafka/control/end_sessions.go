@@ -12,6 +12,6 @@ func (n *Node) EndSilentSessions() bool {
 			s.lastContact = noContact
 		}
 	}
-	c.fenceStaleBrokers()
+	c.fenceStaleBrokers(len(c.workingImage.Brokers()))
 	return true
 }
