@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"trial/client"
 	"trial/clock"
 	"trial/internal/service/promise"
 	"trial/sim/cluster/run"
@@ -45,7 +46,9 @@ func (k *consumer) Poll(timeout time.Duration) []Record {
 	end := c.Now() + timeout
 	p := k.pollOnce(timeout, broken)
 	for len(p.Records) == 0 && p.Err == nil && k.hasCallback() {
-		k.runCallbacks()
+		if k.runCallbacks(); c.Now() > end && k.g.Protocol() == client.ConsumerProtocol {
+			break // what has happened during a slow callback waits for the next poll (AsyncKafkaConsumer.poll)
+		}
 		c.thread.atPoll()
 		p = k.pollOnce(end-c.Now(), broken)
 	}

@@ -12,6 +12,7 @@ import (
 	"trial/internal/service/rounds"
 	"trial/sim/bubble"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/testrun"
 )
 
 // live is the scheduler of Live. Any goroutine may use the simulation, and virtual time passes while all of them wait.
@@ -30,6 +31,7 @@ type live struct {
 	watchesOutage atomic.Bool
 	outages       []rounds.Ended // under the faults that have stayed
 
+	survey   *testrun.Survey
 	measured service.Pace // see measurePace
 	overtime *overtime    // nil unless the run examines a stop
 	ends     []processEnd // the owner of the simulation uses them

@@ -100,6 +100,8 @@ type replica struct {
 //     where Java's commits nothing and reports success.
 //   - Auto-commit covers only the records of earlier polls. With the consumer protocol, Java's background thread can
 //     also commit those that the current poll returns, and a poll with fetched records may leave a revocation to a later one.
+//   - With the consumer protocol, a Seek right after a Poll can overtake Java's prefetch, which then finds an offset
+//     beyond the end out of range. Java's endOffsets can also overrun its timeout by up to five seconds.
 //   - Clients don't create topics unless you set AllowAutoTopicCreation, and a producer knows the metadata of
 //     Config.Topics before its first Send. Records without a key go round-robin, where Java fills one partition's batch.
 //     PartitionsFor asks no broker.
