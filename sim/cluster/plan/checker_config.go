@@ -143,6 +143,9 @@ func (p *Plan) LetterTopics() (list []Topic) {
 	return list
 }
 
+// IsInternal reports whether this is the topic of the group or transaction coordinators. A plan declares it to place them.
+func (t Topic) IsInternal() bool { return t.Name == checks.GroupTopic || t.Name == checks.TxnTopic }
+
 // InternalTopics returns the internal topics of the coordinators for the checkers. They may be
 // created by clients of the plan or by external clients.
 func (p *Plan) InternalTopics() []Topic {

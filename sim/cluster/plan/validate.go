@@ -131,8 +131,12 @@ func (c *Client) validate(topics []Topic) error {
 	if err := c.Validate(); err != nil || c.Role == workload.ZNodes {
 		return err
 	}
-	if c.Topics != len(topics) || c.Partitions != int(topics[0].Partitions) {
-		return fmt.Errorf("topics=%d partitions=%d; write topics=%d partitions=%d, the number of topics and the partitions of the first one", c.Topics, c.Partitions, len(topics), topics[0].Partitions)
+	own := len(topics) // clients number the topics, so they can leave out only the last ones
+	for own > 1 && topics[own-1].IsInternal() {
+		own--
+	}
+	if c.Topics < own || c.Topics > len(topics) || c.Partitions != int(topics[0].Partitions) {
+		return fmt.Errorf("topics=%d partitions=%d; write topics=%d partitions=%d, the number of topics and the partitions of the first one", c.Topics, c.Partitions, own, topics[0].Partitions)
 	}
 	return nil
 }

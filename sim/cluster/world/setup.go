@@ -7,7 +7,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"trial/checks"
 	"trial/client"
 	"trial/clock"
 	"trial/engine"
@@ -47,7 +46,7 @@ const (
 // topic with the broker's defaults. The clients of the workload only create internal topics in this way.
 func (s *Setup) holdClients() {
 	first := FirstSpareID
-	if s.w.Plan.Engine.Offered().Unasked || slices.ContainsFunc(s.topics, func(t plan.Topic) bool { return t.Name == checks.GroupTopic || t.Name == checks.TxnTopic }) {
+	if s.w.Plan.Engine.Offered().Unasked || slices.ContainsFunc(s.topics, plan.Topic.IsInternal) {
 		first = FirstClientID
 	}
 	s.release = s.w.HoldRequests(func(from engine.NodeID, _ []byte) bool { return from >= first && !IsHarness(from) && !IsService(from) })
