@@ -36,11 +36,15 @@ features that all the engines support.
 With KRaft, all engines get the same replica placement, and compare also lists
 the partitions that differ in their leader, ISR or ELR, in their elections, in
 the time without a leader, or in whether acknowledged records were at risk.
+It lists the groups that differ in their generations, members, evictions, time
+without an owner or final offsets, and the transactional ids that differ in
+their fencing or in what read_committed sees.
 
 The engines agree if their verdicts and loss cases match. Counts and duplicates
-vary by chance, and so do the partitions if a fault races with a timeout. The
-scenario comparable has no such race, so there the partitions must match, too,
-and a loss counts only if the records weren't at risk on all engines.
+vary by chance, and so do these lists if a fault races with a timeout. The
+scenario comparable avoids such races, so there the lists must be empty, and a
+loss counts only if the records weren't at risk on all engines. Its odd seeds
+test replicas, and its even seeds groups, transactions and controllers.
 Exit status: 0 if the engines agree and pass, 1 if not, 2 for a usage error.
 
 Without a seed or plan, compare sends about 16,000 recorded requests to one node

@@ -21,8 +21,9 @@ type (
 	comparison struct {
 		Agree       bool     `json:"agree"`
 		Differences []string `json:"differences"`
-		// Partitions are the differences between the first run and each other one, if their engines have a metadata log.
+		// Partitions and Clients are the differences between the first run and each other one, if their engines have a metadata log.
 		Partitions []compare.Difference `json:"partitions"`
+		Clients    []compare.Difference `json:"clients"` // in groups and transactions
 		Sides      []*side              `json:"runs"`
 	}
 	// side is the run on one engine.
@@ -79,7 +80,7 @@ func runSide(p plan.Plan) *side {
 }
 
 func compareSides(sides []*side) *comparison {
-	c := &comparison{Sides: sides, Differences: []string{}, Partitions: []compare.Difference{}}
+	c := &comparison{Sides: sides, Differences: []string{}, Partitions: []compare.Difference{}, Clients: []compare.Difference{}}
 	if slices.ContainsFunc(sides, func(s *side) bool { return s.result.First() != sides[0].result.First() }) {
 		c.Differences = append(c.Differences, "verdict: "+strings.Join(xslices.Map(sides, func(s *side) string { return s.result.First() + " on " + s.Engine }), ", "))
 	}
@@ -89,12 +90,19 @@ func compareSides(sides []*side) *comparison {
 		}
 	}
 	p := &sides[0].result.Plan
+	c.Agree = len(c.Differences) == 0
 	for _, s := range sides[1:] {
-		if sides[0].Metadata.Partitions != nil && s.Metadata.Partitions != nil {
-			c.Partitions = append(c.Partitions, compare.Differences(p, sides[0].run(), s.run())...)
+		if sides[0].Metadata.Partitions == nil || s.Metadata.Partitions == nil {
+			continue
+		}
+		for _, d := range compare.Differences(p, sides[0].run(), s.run()) {
+			if c.Agree = c.Agree && !d.Decides(p); d.Partition != "" {
+				c.Partitions = append(c.Partitions, d)
+			} else {
+				c.Clients = append(c.Clients, d)
+			}
 		}
 	}
-	c.Agree = len(c.Differences) == 0 && (p.Scenario != plan.Comparable || len(c.Partitions) == 0)
 	return c
 }
 
@@ -181,13 +189,17 @@ func (c *comparison) print(out *cli.Screen) {
 		for _, f := range s.Skipped {
 			out.Say(8, "skipped: "+f)
 		}
+		if only := c.onlyErrors(s); len(only) > 0 {
+			out.Say(8, "errors that only this engine returned, which can be chance: "+strings.Join(only, ", "))
+		}
 		if show(out, 0, limitLines(s.Notes, s.Unchecked)); s.Logs != "" {
 			out.Say(8, "logs: "+s.Logs)
 		}
 	}
-	c.printPartitions(out)
+	c.printDifferences(out, "Partitions", c.Partitions)
+	c.printDifferences(out, "Groups or transactions", c.Clients)
 	if c.Agree && c.Sides[0].result.Plan.Scenario == plan.Comparable {
-		out.Say(0, "\nThe engines agree on the verdict and the partitions.")
+		out.Say(0, "\nThe engines agree on the verdict, the partitions and the groups.")
 		return
 	}
 	if c.Agree {
@@ -199,26 +211,40 @@ func (c *comparison) print(out *cli.Screen) {
 		out.Say(4, "  "+d)
 	}
 	if len(c.Differences) == 0 {
-		out.Say(4, "  in the partitions above")
+		out.Say(4, "  as listed above")
 	}
 }
 
-// mostDifferences is the number of differences between partitions that are printed. --json has all of them.
+// onlyErrors returns the request types and errors that the clients got only on one engine.
+func (c *comparison) onlyErrors(of *side) []string {
+	others := map[string]int{}
+	for _, s := range c.Sides {
+		if s.Metadata.Errors == nil { // it wasn't watched
+			return nil
+		}
+		if s != of {
+			maps.Copy(others, s.Metadata.Errors)
+		}
+	}
+	return compare.OnlyErrors(of.Metadata.Errors, others)
+}
+
+// mostDifferences is the number of differences in a list that are printed. --json has all of them.
 const mostDifferences = 8
 
-func (c *comparison) printPartitions(out *cli.Screen) {
+func (c *comparison) printDifferences(out *cli.Screen, what string, list []compare.Difference) {
 	switch {
-	case len(c.Partitions) == 0:
+	case len(list) == 0:
 		return
-	case c.Sides[0].result.Plan.Scenario == plan.Comparable:
-		out.Say(0, "\nPartitions differ:")
+	case list[0].Decides(&c.Sides[0].result.Plan):
+		out.Say(0, "\n"+what+" differ:")
 	default:
-		out.Say(0, "\nPartitions differ, which can be chance if a fault races with a timeout or hits the controller:")
+		out.Say(0, "\n"+what+" differ, which can be chance if a fault races with a timeout or hits the controller:")
 	}
-	for _, d := range c.Partitions[:min(len(c.Partitions), mostDifferences)] {
-		out.Say(4, "  "+d.Partition+": "+d.Text)
+	for _, d := range list[:min(len(list), mostDifferences)] {
+		out.Say(4, "  "+d.String())
 	}
-	if more := len(c.Partitions) - mostDifferences; more > 0 {
+	if more := len(list) - mostDifferences; more > 0 {
 		out.Say(4, fmt.Sprintf("  and %d more; see --json", more))
 	}
 }

@@ -78,3 +78,8 @@ func (f *failures) fieldsOf(t reflect.Type) []int {
 	f.fields[t] = list
 	return list
 }
+
+// ErrorCodes returns the different error codes of a response and of its parts.
+func ErrorCodes(resp kmsg.Response) []int16 {
+	return new(failures).codes(reflect.ValueOf(resp).Elem(), nil)
+}

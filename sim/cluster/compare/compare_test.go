@@ -122,14 +122,15 @@ func TestAnotherRunGetsTheSamePlacement(t *testing.T) {
 
 func TestComparablePlansDoNotDependOnLuck(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(8) { // fixed, because about one plan in 250 still has a race
+	for seed := range uint64(8) { // fixed, because a few plans still have a race
 		p, err := scenario.Draw(seed, scenario.Options{Scenario: plan.Comparable, For: scenario.Rounds(3)})
 		if err != nil {
 			t.Fatal(err)
 		}
 		other := p.Clone()
 		other.Seed, other.Net.Latency, other.Net.Jitter = seed+1, 3*clock.Millisecond, 5*clock.Millisecond
-		if list := Differences(&p, Run{"a", observe(t, p)}, Run{"b", observe(t, other)}); list != nil {
+		list := Differences(&p, Run{"a", observe(t, p)}, Run{"b", observe(t, other)})
+		if slices.ContainsFunc(list, func(d Difference) bool { return d.Decides(&p) }) {
 			t.Errorf("seed %#x: %v", seed, list)
 		}
 	}

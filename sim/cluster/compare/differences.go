@@ -17,13 +17,29 @@ const (
 	Elections  Kind = "election"
 	Leaderless Kind = "leaderless"
 	AtRisk     Kind = "risk"
+
+	Generations Kind = "generation" // with its members and their numbers of partitions
+	Evictions   Kind = "eviction"
+	Unowned     Kind = "unowned"
+	Offsets     Kind = "offsets"
+	Fencing     Kind = "fencing"
+	Outcomes    Kind = "outcome" // of transactions, and what read_committed sees
 )
 
-// Difference is the first difference of one kind in one partition.
+// Difference is the first difference of one kind in one partition, group or transactional id.
 type Difference struct {
 	Kind      Kind   `json:"kind"`
-	Partition string `json:"partition"`
+	Partition string `json:"partition,omitempty"`
+	Clients   string `json:"clients,omitempty"` // in place of a partition, as in "group g1"
 	Text      string `json:"text"`
+}
+
+func (d Difference) String() string { return d.Partition + d.Clients + ": " + d.Text }
+
+// Decides reports whether the plan leaves no room for luck in this difference. Its transactions depend on luck unless
+// they copy a fixed input.
+func (d Difference) Decides(p *plan.Plan) bool {
+	return p.Scenario == plan.Comparable && (d.Partition != "" || slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Group != 0 }))
 }
 
 // Run is the run of a plan on one engine.
@@ -34,16 +50,17 @@ type Run struct {
 
 // tolerance says by how many milliseconds the phases of timers can shift a change.
 type tolerance struct {
-	shift int64 // of any change
-	lag   int64 // in addition, if the leader drops a lagging follower
-	brief int64 // a state that is shorter may be missing on the other engine
-	join  int64 // the same for a state that ends when the ISR grows
+	shift  int64 // of any change
+	lag    int64 // in addition, if the leader drops a lagging follower
+	brief  int64 // a state that is shorter may be missing on the other engine
+	join   int64 // the same for a state that ends when the ISR grows
+	member int64 // of a change in a group; a generation that is shorter may be missing
 }
 
 func newTolerance(p *plan.Plan) tolerance {
 	heartbeat := p.SettingOr("broker.heartbeat.interval.ms", 2000)
 	backoff := p.SettingOr("replica.fetch.backoff.ms", 1000)
-	return tolerance{
+	t := tolerance{
 		// A controlled shutdown takes up to two heartbeats, and the next process retries its registration once per
 		// heartbeat. A session begins at the last heartbeat, and is checked eight times. A follower may back off once.
 		shift: max(3*heartbeat, heartbeat+p.SettingOr("broker.session.timeout.ms", 9000)/8) + backoff,
@@ -52,33 +69,70 @@ func newTolerance(p *plan.Plan) tolerance {
 		// Followers join in any order. One may ask a new leader too early, and then backs off again after a truncation.
 		join: max(heartbeat, 2*backoff) + 250,
 	}
+	if len(p.Voters()) > 1 { // the node that fails may be the active controller on only one engine
+		t.shift += p.SettingOr("controller.quorum.fetch.timeout.ms", 2000) + p.SettingOr("controller.quorum.election.timeout.ms", 1000)
+	}
+	// One heartbeat decides when a session ends, and another one when the other members learn of that.
+	// A fault that waits for a commit may also begin one commit later.
+	beat, commit := int64(3000), int64(0)
+	if c := xslices.Find(p.Clients, func(c *plan.Client) bool { return c.GroupSessionMs > 0 }); c != nil {
+		beat, commit = min(beat, int64(c.GroupSessionMs)/3), int64(c.EveryMs)
+	}
+	t.member = max(t.shift, 2*beat+commit)
+	return t
+}
+
+// comparer collects the differences between two runs.
+type comparer struct {
+	tolerance
+	engines [2]string
+	endMs   int64 // of the fault phase
+	subject Difference
+	found   []Difference
+}
+
+// add adds a difference of the current subject, unless its text is empty.
+func (x *comparer) add(kind Kind, text string) {
+	if text != "" {
+		x.found = append(x.found, Difference{kind, x.subject.Partition, x.subject.Clients, text})
+	}
 }
 
 // pair is a partition on two engines.
 type pair struct {
-	tolerance
-	engines [2]string
-	of      [2]history
+	*comparer
+	of [2]history
 }
 
 // Differences compares two runs of a plan.
-func Differences(p *plan.Plan, a, b Run) (list []Difference) {
+func Differences(p *plan.Plan, a, b Run) []Difference {
+	c := &comparer{tolerance: newTolerance(p), engines: [2]string{a.Engine, b.Engine}, endMs: p.For.Ms()}
 	for _, name := range xslices.Union(a.names(), b.names()) {
-		x := pair{newTolerance(p), [2]string{a.Engine, b.Engine}, [2]history{a.history(p, name), b.history(p, name)}}
-		for _, d := range []Difference{{States, name, x.states()}, {Elections, name, x.elections()}, {Leaderless, name, x.leaderless()}, {AtRisk, name, x.atRisk()}} {
-			if d.Text != "" {
-				list = append(list, d)
-			}
-		}
+		x := pair{c, [2]history{a.history(p, name), b.history(p, name)}}
+		x.subject = Difference{Partition: name}
+		x.add(States, x.states())
+		x.add(Elections, x.elections())
+		x.add(Leaderless, x.periods([2][]period{x.of[0].leaderless(), x.of[1].leaderless()}, x.shift, "no leader"))
+		x.add(AtRisk, x.atRisk())
 	}
-	return list
+	c.groups([2][]Group{a.Groups, b.Groups})
+	c.transactors([2][]Transactor{a.Transactors, b.Transactors})
+	return c.found
 }
 
 func seconds(ms int64) string { return fmt.Sprintf("%d.%ds", ms/1000, ms%1000/100) }
 
 // both describes the two sides of a difference.
-func (x *pair) both(side func(k int) string) string {
+func (x *comparer) both(side func(k int) string) string {
 	return fmt.Sprintf("%s on %s, but %s on %s", side(0), x.engines[0], side(1), x.engines[1])
+}
+
+// unequal describes two sides, unless their descriptions are the same.
+func (x *comparer) unequal(side func(k int) string) string {
+	if side(0) == side(1) {
+		return ""
+	}
+	return x.both(side)
 }
 
 // states describes the first time at which one engine has a state that the other lacks at about that time.
@@ -152,9 +206,8 @@ func (x *pair) elections() string {
 	})
 }
 
-// leaderless compares the periods that overlap. One without a counterpart counts as a period of no length there.
-func (x *pair) leaderless() string {
-	lists := [2][]period{x.of[0].leaderless(), x.of[1].leaderless()}
+// periods compares the periods that overlap. One without a counterpart counts as a period of no length there.
+func (x *comparer) periods(lists [2][]period, tolerance int64, what string) string {
 	for _, p := range slices.Concat(lists[0], lists[1]) {
 		length := func(k int) (ms int64) {
 			for _, q := range lists[k] {
@@ -164,8 +217,8 @@ func (x *pair) leaderless() string {
 			}
 			return ms
 		}
-		if d := length(0) - length(1); max(d, -d) > x.shift {
-			return "from " + seconds(p.from) + ", no leader for " + x.both(func(k int) string { return seconds(length(k)) })
+		if d := length(0) - length(1); max(d, -d) > tolerance {
+			return "from " + seconds(p.from) + ", " + what + " for " + x.both(func(k int) string { return seconds(length(k)) })
 		}
 	}
 	return ""

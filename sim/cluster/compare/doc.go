@@ -8,8 +8,14 @@
 //   - the length of each period without a running leader;
 //   - whether acknowledged records were at risk.
 //
-// The tolerances follow from the plan's heartbeat interval and timeouts; see newTolerance. They cover the phases of
-// timers, but not a race between two faults, nor a random replica placement. The scenario "comparable" has neither.
+// Groups and transactions are read from the responses that clients get, and from their history. The engines must agree on:
+//
+//   - each generation that lasts: its number, its members, how many partitions each has, and about when it begins;
+//   - which members lose their partitions, the length of each period without an owner, and the final offsets;
+//   - how often each transactional id is fenced, and what read_committed sees of its commits and aborts.
+//
+// The tolerances follow from the plan's heartbeat intervals and timeouts; see newTolerance. They cover the phases of
+// timers, but not a race between two faults, nor a random replica placement. The scenario "comparable" avoids both.
 //
 // # Invariants
 //

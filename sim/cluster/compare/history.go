@@ -90,7 +90,7 @@ var (
 	crashes   = append([]string{checks.Kill.String()}, losesData...)
 )
 
-// period is a time without a running leader.
+// period is a time without a running leader, or without an owner.
 type period struct{ from, to int64 }
 
 // leaderless returns the periods from the crash or removal of a leader to the next election.

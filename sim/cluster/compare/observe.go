@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"trial/checks"
+	events "trial/checks/history"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
@@ -14,8 +15,12 @@ import (
 
 // Observed is what a run shows on any engine with a metadata log. The JSON keys must not change, because users parse them.
 type Observed struct {
-	Partitions []Partition `json:"partitions"` // of the plan's topics
-	Nodes      []NodeEvent `json:"nodes"`
+	Partitions  []Partition  `json:"partitions"` // of the plan's topics
+	Nodes       []NodeEvent  `json:"nodes"`
+	Groups      []Group      `json:"groups,omitempty"`
+	Transactors []Transactor `json:"transactors,omitempty"`
+	// Errors counts the responses to clients by request type and error, as in "Heartbeat NOT_COORDINATOR".
+	Errors map[string]int `json:"errors,omitempty"`
 }
 
 // Partition is the history of a partition in the committed metadata.
@@ -52,7 +57,11 @@ func (o *Observed) Watch(p *plan.Plan) run.RunOptions {
 	note := func(at clock.Instant, node int32, what string) {
 		o.Nodes = append(o.Nodes, NodeEvent{at.Sub(0).Ms(), node, what})
 	}
+	o.Errors = map[string]int{}
+	clients := &clientWatcher{Observed: o, p: p, groupOf: map[int32]string{}, txns: map[int64]*watchedTxn{}, txnOf: map[events.RecordID]*watchedTxn{}}
 	return run.RunOptions{
+		OnFrame:   clients.onFrame,
+		OnHistory: clients.onEvent,
 		OnMetadata: func(at clock.Instant, _ engine.NodeID, _, now engine.Fact) {
 			switch f := now.(type) {
 			case view.PartitionRegistered:

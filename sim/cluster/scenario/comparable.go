@@ -13,17 +13,33 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// drawComparable generates a plan whose leaders, ISRs and ELRs don't depend on luck, so that simrun compare can hold one
-// engine against another. The replicas have fixed places, and a single controller is never the target of a fault.
+// drawComparable generates a plan whose outcome doesn't depend on luck, so that simrun compare can hold one engine
+// against another. An odd seed tests leaders and replicas, and an even one groups, transactions and controllers.
 func drawComparable(p *plan.Plan, s *engine.Stream) {
-	brokers := int32(s.Between(3, 4))
-	p.Mode, p.Brokers, p.Txn, p.ELR = plan.Unbounded, brokers+1, 2, !s.Chance(1, 8)
+	p.Mode, p.Txn = plan.Unbounded, 2
 	p.Net = plan.Net{Latency: clock.Millisecond / 2, BytesPerMs: 1_000_000, TCPTimeout: 15 * clock.Minute}
 	p.Disk = plan.Disk{Latency: clock.Millisecond / 20, Sync: clock.Millisecond, BytesPerMs: 1_000_000}
-	for id := int32(1); id <= brokers; id++ {
-		nodeOf(p, id).Roles = plan.BrokerOnly
+	if p.Seed%2 == 0 {
+		drawComparableGroups(p, s)
+	} else {
+		drawComparableReplicas(p, s)
 	}
-	nodeOf(p, p.Brokers).Roles = plan.ControllerOnly
+}
+
+// separateRoles makes the first nodes brokers, and the others controllers.
+func separateRoles(p *plan.Plan, brokers, controllers int32) {
+	p.Brokers = brokers + controllers
+	for id := int32(1); id <= p.Brokers; id++ {
+		if nodeOf(p, id).Roles = plan.BrokerOnly; id > brokers {
+			nodeOf(p, id).Roles = plan.ControllerOnly
+		}
+	}
+}
+
+// drawComparableReplicas gives the replicas fixed places. The single controller is never the target of a fault.
+func drawComparableReplicas(p *plan.Plan, s *engine.Stream) {
+	separateRoles(p, int32(s.Between(3, 4)), 1)
+	p.ELR = !s.Chance(1, 8)
 
 	t := &timetable{p: p, s: s, heartbeat: 2 * clock.Second, session: 9 * clock.Second} // Kafka's defaults
 	if !s.Chance(1, 6) {

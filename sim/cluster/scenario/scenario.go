@@ -47,7 +47,7 @@ var Scenarios = []Scenario{
 	}},
 	{Name: "elections", Doc: "leaders are killed, paused and isolated from the network, with short timeouts, so that there are many elections", shape: quick, faultMix: electionFaults},
 	{Name: plan.Failover, Doc: "leaders are killed, one at a time, without other faults: measures how long partitions have no leader (recoverMs)", shape: separateControllers, ownFaults: leaderKills},
-	{Name: plan.Comparable, Doc: "for simrun compare: stops, quick restarts, crashes, network partitions and reassignments, timed so that luck decides no election; always in mode unbounded", whole: drawComparable},
+	{Name: plan.Comparable, Doc: "for simrun compare: faults of brokers (odd seeds), or of group members, coordinators and controllers (even seeds), timed so that luck decides nothing; always in mode unbounded", whole: drawComparable},
 	{Name: "power", Doc: "power failures and slow or failing disks", shape: quick, faultMix: powerFaults},
 	{Name: "disks", Doc: "disks with bit rot, misdirected writes, read errors or no free space, and lost disks, together with kills and power failures", shape: twoDisks, faultMix: diskFaults},
 	{Name: "compaction", Doc: "compacted topics whose keys are overwritten and deleted, in some runs in transactions, under all kinds of faults", shape: compactedTxns, odds: administered},

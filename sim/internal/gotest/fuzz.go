@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"reflect"
 	"runtime"
 	"testing"
 
@@ -31,13 +32,14 @@ func PrepareFuzzer(f *testing.F) (startsWorkers bool) {
 // HideFuzzCallers makes go test locate the reports of a fuzz input at the user's call of Fuzz. Package testing calls a fuzz
 // function through package reflect, and t.Helper can't mark those frames. The caller must have called t.Helper.
 func HideFuzzCallers(t *testing.T) {
-	helpers := Field[map[uintptr]struct{}](t, "helperPCs")
-	if helpers == nil {
+	field := reflect.ValueOf(t).Elem().FieldByName("helperPCs")
+	if !field.IsValid() || field.Type() != reflect.TypeFor[map[uintptr]struct{}]() {
 		return
 	}
+	helpers := *(*map[uintptr]struct{})(field.Addr().UnsafePointer())
 	var callers [16]uintptr
 	for _, pc := range callers[:runtime.Callers(2, callers[:])] {
-		(*helpers)[pc] = struct{}{}
+		helpers[pc] = struct{}{}
 	}
 }
 

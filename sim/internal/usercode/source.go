@@ -36,7 +36,9 @@ func (c Code) WithoutLines(text string) string {
 // TestVariables returns the names of the package variables that the _test.go files declare. Without the source there are none.
 func (c Code) TestVariables() (names []string) {
 	for _, dir := range xslices.Union(c.Dirs) {
-		for _, source := range gotest.TestSources(dir) {
+		files, _ := filepath.Glob(filepath.Join(dir, "*_test.go"))
+		for _, name := range files {
+			source, _ := os.ReadFile(name)
 			names = append(names, packageVariables(source)...)
 		}
 	}
