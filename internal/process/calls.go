@@ -6,6 +6,7 @@ import (
 	"os"
 	"reflect"
 	"runtime"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"unsafe"
@@ -43,13 +44,14 @@ func CallsFrom(function any, follow func(*runtime.Func) bool) iter.Seq[Call] {
 	}
 }
 
-const callSize = 5 // on amd64: an opcode and an offset
+// On amd64, a call or a jump is an opcode and an offset.
+const call, callSize = 0xe8, 5
 
 // targetOf returns the address that an instruction calls, or 0.
 func targetOf(code unsafe.Pointer) uintptr {
 	b, pc := (*[callSize]byte)(code), uintptr(code)
 	switch {
-	case runtime.GOARCH == "amd64" && b[0] == 0xe8:
+	case runtime.GOARCH == "amd64" && b[0] == call:
 		return pc + callSize + uintptr(int32(binary.LittleEndian.Uint32(b[1:])))
 	case runtime.GOARCH == "arm64" && pc%4 == 0 && b[3]>>2 == 0b100101:
 		return pc + uintptr(int32(binary.LittleEndian.Uint32(b[:])<<6)>>4)
@@ -64,11 +66,6 @@ func Redirect[F any](callee string, hook F, original *atomic.Pointer[F], callers
 	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
 		return false
 	}
-	memory, err := os.OpenFile("/proc/self/mem", os.O_WRONLY, 0) // as for a debugger, it ignores that code is read-only
-	if err != nil {
-		return false
-	}
-	defer memory.Close()
 	pkg, _, _ := strings.Cut(callee, ".")
 	var sites []uintptr
 	for _, caller := range callers {
@@ -84,11 +81,17 @@ func Redirect[F any](callee string, hook F, original *atomic.Pointer[F], callers
 			return false
 		}
 	}
-	for _, at := range sites {
-		offset := reflect.ValueOf(hook).Pointer() - (at + callSize)
-		if _, err := memory.WriteAt(binary.LittleEndian.AppendUint32(nil, uint32(offset)), int64(at+1)); err != nil {
-			return false
-		}
+	return !slices.ContainsFunc(sites, func(at uintptr) bool { return !patch(at, call, hook) })
+}
+
+// patch overwrites the instruction at an address with a call of a function or a jump to it, and reports whether it could.
+func patch(at uintptr, opcode byte, function any) bool {
+	memory, err := os.OpenFile("/proc/self/mem", os.O_WRONLY, 0) // as for a debugger, it ignores that code is read-only
+	if err != nil {
+		return false
 	}
-	return true
+	defer memory.Close()
+	offset := reflect.ValueOf(function).Pointer() - (at + callSize)
+	_, err = memory.WriteAt(binary.LittleEndian.AppendUint32([]byte{opcode}, uint32(offset)), int64(at))
+	return err == nil
 }

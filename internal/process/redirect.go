@@ -4,10 +4,8 @@ package process
 
 import (
 	"context"
-	"encoding/binary"
 	"net"
 	"net/netip"
-	"os"
 	"reflect"
 	"strings"
 	"sync"
@@ -17,15 +15,8 @@ import (
 // RedirectDials lets net.Dialer use the Network of UseNetwork with Go's own runtime, and reports whether it does. It is for debuggers,
 // which stop only in the binary that they have built. As they do for a breakpoint, it overwrites the first instruction of a function.
 var RedirectDials = sync.OnceValue(func() bool {
-	memory, err := os.OpenFile("/proc/self/mem", os.O_WRONLY, 0)
-	if err != nil {
-		return false
-	}
-	defer memory.Close()
-	const jump, jumpSize = 0xe9, 5
-	from, to := reflect.ValueOf((*net.Dialer).DialContext).Pointer(), reflect.ValueOf(dial).Pointer()
-	_, err = memory.WriteAt(binary.LittleEndian.AppendUint32([]byte{jump}, uint32(to-from-jumpSize)), int64(from))
-	return err == nil
+	const jump = 0xe9
+	return patch(reflect.ValueOf((*net.Dialer).DialContext).Pointer(), jump, dial)
 })
 
 // dial replaces Dialer.DialContext, and so cannot call it.

@@ -7,12 +7,15 @@ import (
 	"trial/faults"
 )
 
-// Version counts the releases of the search: 1 is 82ad257d and all before it, 2 is f086df7b, 3 is f4e5b492, 4 is 1a918d49, and
-// 5 is 526ce2985. A baseline entry records it, because the entry cannot list the scenarios that a later version adds.
-const Version = 6
+// Version counts the releases of the search: 1 is 82ad257d and all before it, 2 is f086df7b, 3 is f4e5b492, 4 is 1a918d49,
+// 5 is 526ce2985, and 6 is aac420a70. A baseline entry records it, because the entry cannot list the scenarios that a later version adds.
+const Version = 7
 
 // SessionsAwaited is the first version in which a gracefully stopped broker waits for its old session, as in Kafka.
 const SessionsAwaited = 5
+
+// PipelinesTraced is the first version whose entry for a loss in a pipeline names the service that the report blames.
+const PipelinesTraced = 7
 
 // addition says that a version added the scenarios with a name to a list, or changed their faults.
 type addition struct {

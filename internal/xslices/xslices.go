@@ -150,3 +150,9 @@ func LastIndex[T any](list []T, is func(T) bool) int {
 	}
 	return -1
 }
+
+// CountBelow returns how many elements have a key below a limit. The list must be sorted by that key.
+func CountBelow[T any, K cmp.Ordered](list []T, limit K, key func(T) K) int {
+	n, _ := slices.BinarySearchFunc(list, limit, func(x T, limit K) int { return cmp.Compare(key(x), limit) })
+	return n
+}

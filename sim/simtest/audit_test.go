@@ -60,7 +60,7 @@ func TestRunAuditsCommitsAndCrashes(t *testing.T) {
 			return nil
 		})
 		var got exits.Warning
-		all := append(exits.Warnings(o.Repaired.Exits, nil), o.Repaired.Outputs...)
+		all := append(exits.Warnings(o.Exits, nil), o.Warnings...)
 		if len(all) > 0 {
 			got = all[0]
 		}

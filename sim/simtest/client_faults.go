@@ -3,11 +3,7 @@ package simtest
 import (
 	"time"
 
-	"trial/faults"
-	"trial/internal/service"
-	"trial/internal/xslices"
 	"trial/sim/internal/faultphase"
-	"trial/sim/internal/testrun"
 )
 
 // startedWorker is called after the start of a group member or of a transactional producer.
@@ -49,14 +45,4 @@ func (c *Cluster) lastEffect() (at time.Duration) {
 		}
 	}
 	return at
-}
-
-// followWork makes the random faults follow the work, if the attempt asks for that.
-func (c *Cluster) followWork(a testrun.Attempt) {
-	c.clientFaults.Stage, c.clientFaults.Config = c.stage, &c.cfg
-	if a.RepeatsFaults {
-		c.clientFaults.Follow(a.Plan, &c.saw.Tap.History, func(added faults.Schedule) {
-			c.note(testrun.Note{Kind: testrun.NotePhase, Faults: xslices.Map(added, service.WithTime)})
-		})
-	}
 }

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
+	"trial/sim/internal/testconfig"
 )
 
 // Producer is a simulated producer. It uses the Java producer's defaults: acks=all, idempotence, and retries for two
@@ -310,4 +312,18 @@ func (k *Consumer) HasAllOf(p *Producer) Condition {
 		holds: func(*Cluster) bool { return len(k.k.Records()) >= p.p.Acked() && missing().isEmpty() },
 		state: func(*Cluster) string { return fmt.Sprintf("%d are missing", missing().size()) },
 	}
+}
+
+// watchDurations returns one option that applies those of a client, and notes the tiny durations that they set.
+func watchDurations[T any](c *Cluster, options []func(*T)) []func(*T) {
+	return []func(*T){func(cfg *T) {
+		usual := *cfg
+		for _, change := range options {
+			change(cfg)
+		}
+		found := testconfig.TinyDurations("", reflect.ValueOf(*cfg), reflect.ValueOf(usual))
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.seen.TinyDurations = xslices.Union(c.seen.TinyDurations, found)
+	}}
 }

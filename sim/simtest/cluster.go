@@ -8,10 +8,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"trial/clock"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
 	"trial/sim/internal/fakedb"
@@ -272,15 +273,15 @@ func (c *Cluster) start(what func(*scripted.Admin) *scripted.Asked) *scripted.As
 	return what(c.admin)
 }
 
-// park lets the run park its brokers while they are healthy. A written fault that waits for their timers, messages or files keeps
-// them awake until it strikes.
-func (c *Cluster) park() {
-	const generated = 5 * clock.Second // all that parking holds happens more often than this
-	switch {
-	case c.cfg.TestsBrokers():
-	case c.cfg.Plan != nil:
-		run.Park(c.stage, clock.Duration(clock.Never))
-	default:
-		run.Park(c.stage, generated)
+// noteSettings records which of the configs that a test sets during its run aren't simulated.
+func (c *Cluster) noteSettings(list ...plan.Setting) {
+	defer c.own()()
+	p := c.stage.Plan()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, s := range list {
+		if text := plan.SettingNote(&p, s); text != "" {
+			c.seen.SettingNotes = xslices.AppendNew(c.seen.SettingNotes, text)
+		}
 	}
 }

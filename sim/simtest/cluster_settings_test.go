@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -172,5 +173,28 @@ func TestAFaultFromConfigPlanThatNeverFiresGetsANote(t *testing.T) {
 	notes := notesOf(t, cfg, func(c *Cluster) { c.RunFor(10 * time.Second) })
 	if len(notes) != 2 || !strings.Contains(notes[0].Text, written[0].String()) || !strings.Contains(notes[1].Text, written[2].String()) {
 		t.Errorf("got the notes %v, want one for the first and one for the last fault", notes)
+	}
+}
+
+func TestEveryFieldOfTheConfigArrives(t *testing.T) {
+	for field := range reflect.TypeFor[Config]().Fields() {
+		var cfg Config
+		switch v := reflect.ValueOf(&cfg).Elem().FieldByName(field.Name); v.Kind() {
+		case reflect.Interface:
+			v.Set(reflect.ValueOf(GoEngine{}))
+		case reflect.Func:
+			v.Set(reflect.MakeFunc(field.Type, nil))
+		case reflect.Map:
+			v.Set(reflect.MakeMap(field.Type))
+		case reflect.Slice:
+			v.Set(reflect.MakeSlice(field.Type, 1, 1))
+		case reflect.Bool:
+			v.SetBool(true)
+		default:
+			v.Set(reflect.ValueOf(1).Convert(field.Type))
+		}
+		if got := reflect.ValueOf(cfg.internal()).FieldByName(field.Name); !got.IsValid() || got.IsZero() {
+			t.Errorf("Config.%s has no effect", field.Name)
+		}
 	}
 }

@@ -90,9 +90,9 @@ func TestOnlyAGroupThatNeedsCommitsIsBehind(t *testing.T) {
 			rows.Once(c.Acked("orders"))
 			return nil
 		})
-		warned := slices.ContainsFunc(o.Repaired.Outputs, func(w exits.Warning) bool { return w.Kind == exits.StuckCommit })
+		warned := slices.ContainsFunc(o.Warnings, func(w exits.Warning) bool { return w.Kind == exits.StuckCommit })
 		if o.Key() != "" || warned != stuck {
-			t.Errorf("%s: failures %v, warnings %+v", name, o.Fails, o.Repaired.Outputs)
+			t.Errorf("%s: failures %v, warnings %+v", name, o.Fails, o.Warnings)
 		}
 	}
 }

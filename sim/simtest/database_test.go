@@ -117,8 +117,8 @@ func TestAnExitOnALateUnknownOutcomeIsNoWarning(t *testing.T) {
 			c.RunFor(3 * time.Minute)
 			return nil
 		})
-		if got := exits.Warnings(o.Repaired.Exits, nil); len(o.Repaired.Exits) != 1 || len(got) != want {
-			t.Errorf("want %d warnings for %+v, got %+v", want, o.Repaired.Exits, got)
+		if got := exits.Warnings(o.Exits, nil); len(o.Exits) != 1 || len(got) != want {
+			t.Errorf("want %d warnings for %+v, got %+v", want, o.Exits, got)
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"trial/internal/mutant"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/testrun"
 )
 
 // With the checkers of the brokers' state disabled, only what franz-go observed shows the bugs.
@@ -57,18 +58,18 @@ func TestRulesFindMutantsThroughAnExternalClient(t *testing.T) {
 		t.Run(fmt.Sprint(x.mutant, x.rules), func(t *testing.T) {
 			cfg := Config{Topics: []Topic{{Name: "orders", Replicas: x.replicas, Set: map[string]string{"min.insync.replicas": "1"}}}}
 			r := newRunner(t.Name(), cfg, x.fn)
-			p, err := r.cfg.plan(1)
+			p, err := r.Config.PlanOf(1)
 			if err != nil {
 				t.Fatal(err)
 			}
 			p.Mutant = x.mutant
-			r.fn.Play(t, r.test, attempt{plan: p}, hooks{Options: run.RunOptions{BlackBox: true}, Done: func(o outcome) {
+			r.Function.Play(t, r.Test, testrun.Attempt{Plan: p}, testrun.Hooks{Options: run.RunOptions{BlackBox: true}, Done: func(o testrun.Outcome) {
 				var rules []string
-				for _, v := range o.result.Violations {
+				for _, v := range o.Result.Violations {
 					rules = append(rules, v.Rule)
 				}
-				if fmt.Sprint(rules) != x.rules || (x.mutant == "") != (o.key() == "") {
-					t.Errorf("violations %v, want %s: %v", rules, x.rules, o.fails)
+				if fmt.Sprint(rules) != x.rules || (x.mutant == "") != (o.Key() == "") {
+					t.Errorf("violations %v, want %s: %v", rules, x.rules, o.Fails)
 				}
 			}})
 		})

@@ -156,37 +156,28 @@ func (c *Cluster) checkWritten(check func() error) {
 
 // Kill kills the target's processes, which stay down until Start. Data already handed to the operating system survives.
 func (c *Cluster) Kill(target string) bool {
-	return c.strikeNow(faults.Kill, target, c.stage.Kill)
+	return c.strikeNow(faults.Kill, c.stage.Kill, target)
 }
 
 // PowerFail simulates a power failure of a target: data that was not synced may be lost
 // or torn. The target stays down until Start.
 func (c *Cluster) PowerFail(target string) bool {
-	return c.strikeNow(faults.Power, target, c.stage.PowerFail)
+	return c.strikeNow(faults.Power, c.stage.PowerFail, target)
 }
 
 // Stop shuts the target's processes down gracefully. They stay down until Start.
 func (c *Cluster) Stop(target string) bool {
-	return c.strikeNow(faults.Stop, target, c.stage.Stop)
+	return c.strikeNow(faults.Stop, c.stage.Stop, target)
 }
 
 // Pause freezes the processes of a target until Resume.
 func (c *Cluster) Pause(target string) bool {
-	return c.strikeNow(faults.Pause, target, c.stage.Pause)
+	return c.strikeNow(faults.Pause, c.stage.Pause, target)
 }
 
 // Cut starts a network partition between two sides, as in c.Cut("n3", "rest"). It lasts until Heal.
 func (c *Cluster) Cut(a, b string) bool {
-	line := "cut " + a + " | " + b
-	at, nodes := c.now(), slices.Concat(c.find(a), c.find(b))
-	return c.strike(line, func() error {
-		err := c.stage.Cut(a, b)
-		if err == nil {
-			c.openEnded = true
-			c.tell(at, c.injecting, faults.Fault{Action: faults.Cut, Left: targets(a), Right: targets(b)}, nodes, faults.Fault{Action: faults.Cut})
-		}
-		return err
-	})
+	return c.strikeNow(faults.Cut, func(string) error { return c.stage.Cut(a, b) }, a, b)
 }
 
 // Start restarts the target's processes, with the same disks and addresses.
@@ -241,23 +232,21 @@ func (c *Cluster) Calm() {
 	}
 }
 
-func (c *Cluster) strikeNow(action faults.Action, target string, do func(string) error) bool {
-	line := string(action) + " " + target
-	at, nodes := c.now(), c.find(target)
-	return c.strike(line, func() error {
-		err := do(target)
+// strikeNow injects a fault without a duration. do gets the first of its sides.
+func (c *Cluster) strikeNow(action faults.Action, do func(string) error, sides ...string) bool {
+	at, nodes := c.now(), slices.Concat(xslices.Map(sides, c.find)...)
+	return c.strike(string(action)+" "+strings.Join(sides, " | "), func() error {
+		err := do(sides[0])
 		if err == nil {
+			var targets [2][]faults.Target
+			for i, side := range sides {
+				targets[i], _ = faults.ParseTargets(side) // the stage has accepted it
+			}
 			c.openEnded = true
-			c.tell(at, c.injecting, faults.Fault{Action: action, Left: targets(target)}, nodes, faults.Fault{Action: action})
+			c.tell(at, c.injecting, faults.Fault{Action: action, Left: targets[0], Right: targets[1]}, nodes, faults.Fault{Action: action})
 		}
 		return err
 	})
-}
-
-// targets parses one side of a fault that the stage has accepted.
-func targets(side string) []faults.Target {
-	list, _ := faults.ParseTargets(side)
-	return list
 }
 
 // strike injects a fault of the function, unless shrinking leaves it out.
@@ -356,6 +345,19 @@ func (c *Cluster) noteInstances(f run.Struck) {
 		}
 		if len(nodes) > 0 {
 			c.note(testrun.Note{Kind: testrun.NoteInstance, Text: t.Of, Nodes: nodes[:1]})
+		}
+	}
+}
+
+// noteUnfired records the faults of the plan that had no effect in a finished run.
+func (c *Cluster) noteUnfired() {
+	c.seen.Unfired = map[string]string{}
+	for _, s := range run.Unfired(c.stage) {
+		c.seen.Unfired[testrun.FaultKey(s.Fault)] = s.Skipped
+	}
+	if !c.clientFaults.Begun {
+		for _, f := range c.clientFaults.List {
+			c.seen.Unfired[testrun.FaultKey(f)] = "no service had started"
 		}
 	}
 }

@@ -33,7 +33,7 @@ type Program struct {
 // a panic it is restarted, and the report shows the panic and its line. Exit status 0 means that the instance has
 // finished.
 func (c *LiveCluster) Program(name string, replicas int, command ...string) *Program {
-	if child.RunDir == "" { // see prepare
+	if child.RunDir == "" { // see child.NewProcesses
 		testcache.Avoid()
 	}
 	n := c.size(testrun.CopiesKey+" "+name, replicas)

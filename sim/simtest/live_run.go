@@ -120,17 +120,9 @@ func (fn liveFunction) Play(tb testing.TB, r *testrun.Test, a testrun.Attempt, h
 		c.ctx, c.cancel = context.WithCancel(b.Context())
 		c.rng = rand.New(&lockedSource{src: rand.NewPCG(a.Plan.Seed, 1)})
 		_ = b.Do(func(s *cluster.Stage) {
-			c.stage = s
-			c.park()
-			s.OnFault(c.struck)
+			a.Round = c.watch(s)
 			s.OnFault(c.followGiven)
-			c.saw = promise.Watch(s)
-			c.saw.Rerun = a.Rerun
-			c.watchLoops()
-			c.saw.Pace.Effects = a.Pace
-			a.Round = c.chooseTimeouts(a)
 			c.beginRound(a)
-			c.followWork(a)
 			rec.beforeCrash(c.Cluster, a.Plan)
 		})
 		o := c.playLive(t, fn)
@@ -142,7 +134,6 @@ func (fn liveFunction) Play(tb testing.TB, r *testrun.Test, a testrun.Attempt, h
 // playLive runs the function and the checkers.
 func (c *live) playLive(t *testing.T, fn liveFunction) testrun.Outcome {
 	o, r, endCase := testrun.Outcome{Live: true}, c.test, c.beginCase()
-	var survey *testrun.Survey
 	ofTest, ofCase := gotest.LaterCleanups(t), func() []func() { return nil }
 	if r.Case != nil {
 		ofCase = gotest.LaterCleanups(r.Case.Rapid)
@@ -168,12 +159,11 @@ func (c *live) playLive(t *testing.T, fn liveFunction) testrun.Outcome {
 			}
 			c.endProbe()
 			c.ending()
-			survey = c.survey
 			if c.exit.panicked != nil {
 				_, c.seen.Stack = r.Shorten(usercode.PanicFrames(string(c.exit.trace)))
 			}
 		case <-c.overtime.begins():
-			return testrun.Outcome{Live: true, Seen: testrun.Seen{Repaired: testrun.Repaired{Hanging: c.judgeStop()}}}
+			return testrun.Outcome{Live: true, Seen: testrun.Seen{Hanging: c.judgeStop()}}
 		case <-c.halted:
 		case <-c.b.Context().Done():
 		}
@@ -182,10 +172,10 @@ func (c *live) playLive(t *testing.T, fn liveFunction) testrun.Outcome {
 	if t.Failed() && (!c.Failed() || c.attempt.Tolerance != nil) {
 		c.failedWithoutMessage()
 	}
-	if endCase(); o.Skipped || c.seen.Discarded {
-		return testrun.Outcome{Seen: testrun.Seen{Skipped: true, Draws: c.seen.Draws}}
+	if endCase(); o.Skipped || c.seen.Drawn.Skipped {
+		return testrun.Outcome{Seen: testrun.Seen{Skipped: true, Drawn: c.seen.Drawn}}
 	}
-	if want := c.attempt.EndsAt; want == "" || !c.Failed() || c.log.Fails[0].Key != want {
+	if !c.endsEarly() {
 		if child.RunDir == "" {
 			c.b.StopServices() // this process goes on
 		}
@@ -200,15 +190,7 @@ func (c *live) playLive(t *testing.T, fn liveFunction) testrun.Outcome {
 		c.surveyServices()
 		c.noteOldRequests()
 	}
-	for _, s := range c.services {
-		c.tellEnds(s)
-		c.noteExits(s)
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	o.Journal, o.Seen = c.log, c.seen
-	o.Survey = survey
-	return o
+	return c.complete(o)
 }
 
 // lastChecks follow a function that has returned.

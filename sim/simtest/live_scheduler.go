@@ -12,7 +12,6 @@ import (
 	"trial/internal/service/rounds"
 	"trial/sim/bubble"
 	"trial/sim/cluster/run"
-	"trial/sim/internal/testrun"
 )
 
 // live is the scheduler of Live. Any goroutine may use the simulation, and virtual time passes while all of them wait.
@@ -31,7 +30,6 @@ type live struct {
 	watchesOutage atomic.Bool
 	outages       []rounds.Ended // under the faults that have stayed
 
-	survey   *testrun.Survey
 	measured service.Pace // see measurePace
 	overtime *overtime    // nil unless the run examines a stop
 	ends     []processEnd // the owner of the simulation uses them

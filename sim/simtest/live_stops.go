@@ -10,7 +10,7 @@ import (
 	"trial/sim/internal/testrun"
 )
 
-// overtime is the state of a run with a sparedStop. Its methods accept nil, for other runs.
+// overtime is the state of a run with a SparedStop. Its methods accept nil, for other runs.
 type overtime struct {
 	testrun.SparedStop
 	stop  exits.Stop
@@ -48,8 +48,8 @@ func (c *live) noteOverdue(service, machine string) (spare bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	stop, o := exits.Stop{Began: time.Duration(c.stage.Now()) - clientlink.StopGrace, Service: service, Machine: machine}, c.overtime
-	spare = o != nil && o.Index == len(c.seen.Repaired.Overdue)
-	c.seen.Repaired.Overdue = append(c.seen.Repaired.Overdue, stop)
+	spare = o != nil && o.Index == len(c.seen.Overdue)
+	c.seen.Overdue = append(c.seen.Overdue, stop)
 	if spare {
 		stop.Idle = o.Idle
 		o.stop = stop

@@ -5,15 +5,6 @@ import (
 	"trial/internal/service/sequence"
 )
 
-// watchLoops applies the rule against endless redelivery, whatever the test function waits for.
-func (c *Cluster) watchLoops() {
-	c.saw.WatchLoops(func() {
-		if !c.allowsLoops() {
-			c.checkSoon(c.checkLoops)
-		}
-	})
-}
-
 // checkLoops reports whether a loop has failed the run.
 func (c *Cluster) checkLoops() bool {
 	defer c.own()()

@@ -98,7 +98,7 @@ func (c *Cluster) noteOutputs(b sequence.Comparison) {
 	notes := b.Notes("it has no fault-free run with the same records")
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.seen.Repaired.Notes = append(c.seen.Repaired.Notes, notes...)
+	c.seen.Notes = append(c.seen.Notes, notes...)
 }
 
 // warn adds warnings to the run.
@@ -106,6 +106,6 @@ func (c *Cluster) warn(found []exits.Warning) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, w := range found {
-		(*exits.Told)(&c.seen.Repaired.Outputs).Add(w)
+		(*exits.Told)(&c.seen.Warnings).Add(w)
 	}
 }

@@ -9,7 +9,10 @@ import (
 
 	"trial/checks"
 	"trial/clock"
+	"trial/faults"
 	"trial/internal/phrase"
+	"trial/internal/service"
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/bubble"
 	"trial/sim/cluster/run"
@@ -24,6 +27,27 @@ func newCluster(r *testrun.Test, a testrun.Attempt, h testrun.Hooks) *Cluster {
 		topicNames: xslices.Map(r.Config.Topics, func(t testconfig.Topic) string { return t.Name }),
 		rng:        rand.New(rand.NewPCG(a.Plan.Seed, 1)), waiting: map[string]string{},
 	}
+}
+
+// watch attaches the cluster to its new simulation, and returns the round that the run must schedule.
+func (c *Cluster) watch(s *run.Stage) service.Round {
+	a := c.attempt
+	c.stage, c.clientFaults.Stage, c.clientFaults.Config = s, s, &c.cfg
+	c.park()
+	c.saw = promise.Watch(s)
+	c.saw.Rerun, c.saw.Pace.Effects = a.Rerun, a.Pace
+	s.OnFault(c.struck)
+	c.saw.WatchLoops(func() { // whatever the test function waits for
+		if !c.allowsLoops() {
+			c.checkSoon(c.checkLoops)
+		}
+	})
+	if a.RepeatsFaults {
+		c.clientFaults.Follow(a.Plan, &c.saw.Tap.History, func(added faults.Schedule) {
+			c.note(testrun.Note{Kind: testrun.NotePhase, Faults: xslices.Map(added, service.WithTime)})
+		})
+	}
+	return c.chooseTimeouts(a)
 }
 
 // form waits until the topics exist, and until they are in sync if that happens before
@@ -126,6 +150,21 @@ func (c *Cluster) nothingWritten() string {
 	return fmt.Sprintf("%d of %d records failed, the last one with %v", failed, sent, why)
 }
 
+// endsEarly reports whether the run has the failure at which its attempt ends, without the final checks.
+func (c *Cluster) endsEarly() bool { return c.Failed() && c.log.Fails[0].Key == c.attempt.EndsAt }
+
+// complete adds the ends of the services to an outcome, and all that the run has noted.
+func (c *Cluster) complete(o testrun.Outcome) testrun.Outcome {
+	for _, s := range c.services {
+		c.tellEnds(s)
+		c.noteExits(s)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	o.Journal, o.Seen = c.log, c.seen
+	return o
+}
+
 // fewExits is the number of ends of a service in a report.
 const fewExits = 5
 
@@ -147,5 +186,18 @@ func (c *Cluster) tellEnds(s hosted) {
 	}
 	if s, ok := s.(*Service); ok {
 		o.Ends = append(o.Ends, s.Warnings()...)
+	}
+}
+
+// park lets the run park its brokers while they are healthy. A written fault that waits for their timers, messages or files keeps
+// them awake until it strikes.
+func (c *Cluster) park() {
+	const generated = 5 * clock.Second // all that parking holds happens more often than this
+	switch {
+	case c.cfg.TestsBrokers():
+	case c.cfg.Plan != nil:
+		run.Park(c.stage, clock.Duration(clock.Never))
+	default:
+		run.Park(c.stage, generated)
 	}
 }

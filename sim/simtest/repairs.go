@@ -38,7 +38,7 @@ func (c *Cluster) noteExits(s hosted) {
 			}
 		}
 	}
-	c.seen.Repaired.Exits = append(c.seen.Repaired.Exits, list...)
+	c.seen.Exits = append(c.seen.Exits, list...)
 }
 
 // withCause describes the end of a service. It adds what an exit status does not tell, such as a panic and its line.
@@ -63,6 +63,6 @@ func (c *live) watchRaces(p *bubble.Program) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		e := exits.Exit{At: time.Duration(c.stage.Now()), Service: p.Name(), Machine: machine, Race: true, Cause: *race}
-		c.seen.Repaired.Exits = append(c.seen.Repaired.Exits, e)
+		c.seen.Exits = append(c.seen.Exits, e)
 	})
 }

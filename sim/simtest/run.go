@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"trial/internal/lessgc"
-	"trial/internal/service/promise"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/child"
@@ -125,16 +124,10 @@ func (c *stepper) playStepped(fn steppedFunction) {
 func (c *stepper) open(a testrun.Attempt, opts run.RunOptions) {
 	var p plan.Plan
 	p, c.clientFaults.List = testconfig.SplitFaults(a.Plan)
-	c.stage = run.Open(p, opts)
-	c.park()
-	run.TapClients(c.stage)
-	c.saw = promise.Watch(c.stage)
-	c.saw.Rerun = a.Rerun
-	c.watchLoops()
-	c.stage.OnFault(c.struck)
-	c.watchSteps(a)
-	c.followWork(a)
-	if round := c.chooseTimeouts(a); len(round) > 0 {
+	stage := run.Open(p, opts)
+	run.TapClients(stage)
+	round := c.watch(stage)
+	if c.watchSteps(a); len(round) > 0 {
 		c.beginSituation(round)
 	}
 	c.form()
@@ -152,8 +145,8 @@ func (c *stepper) finish() testrun.Outcome {
 	c.halted = true
 	if c.exit.skipped && len(c.log.Fails) == 0 {
 		c.stage.Abandon()
-		return testrun.Outcome{Output: c.exit.skipText, Seen: testrun.Seen{Skipped: true, Draws: c.seen.Draws, Discarded: c.seen.Discarded}}
-	} else if c.stepping || len(c.log.Fails) > 0 && c.log.Fails[0].Key == c.attempt.EndsAt { // the first means that the function has ended inside an event
+		return testrun.Outcome{Output: c.exit.skipText, Seen: testrun.Seen{Skipped: true, Drawn: c.seen.Drawn}}
+	} else if c.stepping || c.endsEarly() { // the first means that the function has ended inside an event
 		c.stage.Abandon()
 	} else if c.attempt.SkipsFinalChecks && c.log.Script.Count == 0 && c.stage.Err() == nil {
 		o.Result.Events = run.EventsSoFar(c.stage)
@@ -167,13 +160,23 @@ func (c *stepper) finish() testrun.Outcome {
 		c.bookTraffic(o.Result.Verdict != run.Empty || o.Result.Acked > 0 || o.Result.Delivered > 0, "no record was acknowledged or delivered")
 		c.surveyServices()
 	}
-	for _, s := range c.services {
-		c.tellEnds(s)
-		c.noteExits(s)
-	}
 	if gap := c.realClock.Load(); gap != nil && len(c.services) > 0 {
 		c.seen.Gaps = append(c.seen.Gaps, *gap)
 	}
-	o.Journal, o.Seen = c.log, c.seen
-	return o
+	return c.complete(o)
+}
+
+// Seeds returns n seeds for a test. They are derived from the name of the test, so that they never change. SIM_SEED selects one
+// seed, or fresh ones with "random". SIM_RUNS sets their number, and -short limits them to three.
+func Seeds(t testing.TB, n int) []uint64 {
+	t.Helper()
+	s := gotest.SelectSeeds(t, n, 0, false)
+	if s.Time > 0 {
+		t.Fatalf("%s: this test needs a number of runs, such as 1000, and not a time", gotest.EnvRuns)
+	}
+	seeds := make([]uint64, s.Count)
+	for i := range seeds {
+		seeds[i] = s.Seed(i)
+	}
+	return seeds
 }

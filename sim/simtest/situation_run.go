@@ -185,17 +185,17 @@ func (c *live) endSituation() {
 	}
 	acked := c.acked()
 	defer c.own()()
-	c.survey = c.surveyOf(acked)
-	c.survey.Pace = c.measured
-	if s != nil {
+	survey, missed, deviation := c.surveyOf(acked), "", ""
+	if survey.Pace = c.measured; s != nil {
 		for _, p := range c.producers {
 			s.work = append(s.work, xslices.Map(p.sent, func(x *Sent) rounds.Work { return rounds.Work{From: x.at, To: x.at} })...)
 		}
-		c.survey.Outlasted = s.Outlasted()
-		c.survey.Deviates = s.Deviation() != ""
-		c.survey.Misplaced = c.saw.Misplaced(s.Injections[0].Due)
-		c.survey.Missed = s.Missed(append(s.work, rounds.WorkOn(acked, nil)...))
+		survey.Outlasted, survey.Misplaced = s.Outlasted(), c.saw.Misplaced(s.Injections[0].Due)
+		deviation, missed = s.Deviation(), s.Missed(append(s.work, rounds.WorkOn(acked, nil)...))
 	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.seen.Survey, c.seen.Missed, c.seen.AsPlanned = survey, missed, deviation == ""
 }
 
 func (s *situation) checkReplicas() {

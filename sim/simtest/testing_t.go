@@ -19,7 +19,7 @@ func isInT(prefix string) bool {
 	return slices.ContainsFunc(usercode.Callers(), func(f usercode.Frame) bool { return strings.HasPrefix(f.Fn, "testing.(*common)."+prefix) })
 }
 
-// takeInRun is the argument of divertMessages for Run. An error ends its goroutine, which would otherwise mark the test as failed.
+// takeInRun is the argument of gotest.DivertMessages for Run. An error ends its goroutine, which would otherwise mark the test as failed.
 func takeInRun(text string, isError bool) bool {
 	s := currentScope()
 	switch {
@@ -33,7 +33,7 @@ func takeInRun(text string, isError bool) bool {
 	return true
 }
 
-// takeInLive is the argument of divertMessages for a run of Live.
+// takeInLive is the argument of gotest.DivertMessages for a run of Live.
 func (c *live) takeInLive(text string, isError bool) bool {
 	if isError {
 		c.failedInT(text)

@@ -9,6 +9,7 @@ import (
 
 	"trial/internal/service"
 	"trial/internal/service/identity"
+	"trial/internal/xslices"
 )
 
 var loss = Entry{Trial: "a", Kind: identity.Lost, Promise: "once", Service: "app", Step: "release", Observed: consumed, Needs: []service.Family{service.Ends}, Situation: "a kill"}
@@ -91,30 +92,36 @@ func TestAWrongFileIsRefused(t *testing.T) {
 	}
 }
 
-func TestAMistakeIsAcceptedOnlyInItsFiles(t *testing.T) {
-	library := changed(func(e *Entry) { e.Accepted, e.Code = "theirs", Code{"setting": {"lib/bus.py"}, "send": {"a.py"}} })
+func TestAnEntryWithFilesAcceptsOnlyLinesInThem(t *testing.T) {
+	library := changed(func(e *Entry) {
+		e.Accepted, e.Code = "theirs", map[string][]string{"setting": {"lib/bus.py"}, "send": {"a.py"}}
+	})
 	for _, c := range []struct {
-		seen Code
-		same bool
+		role, files string
+		want        bool
 	}{
-		{nil, true},
-		{Code{"commit": {"b.py"}}, true},
-		{Code{"setting": {"lib/bus.py"}, "send": {"b.py"}}, true},
-		{Code{"setting": {".../bus.py"}}, true},
-		{Code{"setting": {"bus.py"}, "send": {"a.py"}}, false},
-		{Code{"setting": {"lib/bus.py", "a.py"}}, false},
-		{Code{"send": {"b.py"}}, false},
+		{"", "", true},
+		{"commit", "a.py", true},
+		{"handler", "b.py", false},
+		{"setting", "lib/bus.py", true},
+		{"setting", ".../bus.py", true},
+		{"setting", "bus.py", false},
+		{"setting", "lib/bus.py a.py", false},
+		{"send", "b.py", false},
 	} {
-		seen, file := changed(func(e *Entry) { e.Code = c.seen }), filepath.Join(t.TempDir(), FileName)
-		if accepted := len(List{library}.Accepting(seen)) > 0; accepted != c.same {
-			t.Errorf("%v: accepted is %v", c.seen, accepted)
+		seen, file := loss, filepath.Join(t.TempDir(), FileName)
+		for name := range strings.FieldsSeq(c.files) {
+			seen.At = append(seen.At, Place{Role: c.role, Function: "work", File: name, Call: "do()"})
 		}
-		seen.Accepted = "ours"
-		first, _ := With(file, library)
-		unwritten := os.WriteFile(file, first, 0o666)
-		both, err := With(file, seen)
-		if unwritten != nil || err != nil || strings.Contains(string(both), "theirs") == c.same {
-			t.Errorf("%v: %v, %v:\n%s", c.seen, unwritten, err, both)
+		seen.Harm, seen.Accepted, seen.Faults = "silent-loss", "ours", "1s kill app-1"
+		unwritten := Add(file, library, seen)
+		list, err := Read(file)
+		if unwritten != nil || err != nil || len(list) != 2 {
+			t.Fatal(unwritten, err, list)
+		}
+		old := xslices.Find(list, func(e *Entry) bool { return e.Accepted == "theirs" })
+		if old.Covers(seen) != c.want || old.Place() != "a.py and lib/bus.py" {
+			t.Errorf("%+v: the entry for %s accepts it: %t", c, old.Place(), !c.want)
 		}
 	}
 }

@@ -39,7 +39,7 @@ func (e Entry) whyWrong() string {
 		return "has no kind:; let simrun keep or simrun accept write the entry"
 	case e.Kind == Incomplete && (e.Subject == "" || e.Accepted == ""):
 		return "is about a coverage gap, so it needs a subject: and a reason after accepted:; remove it, or run the accept: command from the report"
-	case e.Code.hasUnknownRole():
+	case !includes(roles, slices.Sorted(maps.Keys(e.Code))):
 		return "has a wrong code:, which needs files after one of " + strings.Join(roles, ", ")
 	case e.Accepted == "" && e.Situation == "" && e.Faults == "":
 		return "needs a reason after accepted:, or a scenario after found-by:"

@@ -65,7 +65,7 @@
 //
 // # Entries from earlier releases
 //
-// Read converts entries without a version (versions.go): a table maps their cause and step to the signs that such a
+// Read converts entries without a version (older.go): a table maps their cause and step to the signs that such a
 // failure can have. Such an entry counts as version 1 unless it has something that only version 2 wrote. Three forms
 // can hide new bugs, so each test prints a note about them. To tighten one, delete it and create the baseline again.
 //
@@ -74,6 +74,9 @@
 //   - An early commit without under accepts every early loss at its commit in any scenario, and every such
 //     loss under faults that are drawn anew.
 //   - A wrong result without observed has no direction.
+//
+// An accepted entry from before service.PipelinesTraced accepts no loss in a pipeline (ledger.Loss.InPipeline), because it may name the
+// wrong service. It stays in the file until the user removes it, or accepts the same failure again.
 //
 // # Invariants
 //

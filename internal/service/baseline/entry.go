@@ -48,9 +48,11 @@ type Entry struct {
 	// is from version 1.
 	Under [][]service.Family `yaml:"under,omitempty,flow"`
 
-	// Earlier releases have limited an accepted mistake to the files in Code, and a warning to the situations in Only.
-	Code Code     `yaml:"code,omitempty,flow"`
-	Only []string `yaml:"only,omitempty"`
+	// Only the first release wrote these: the files of a bug by their roles, and the scenarios of a warning.
+	Code map[string][]string `yaml:"code,omitempty,flow"`
+	Only []string            `yaml:"only,omitempty"`
+	// Pipeline says that the run lost a record among several services, or behind a retry topic. Only offers store it.
+	Pipeline bool `yaml:"pipeline,omitempty"`
 
 	Seed uint64 `yaml:"seed"`
 	// Version is the service.Version that wrote the entry, or 0 before version 3. Observed has the signs of all its runs.
@@ -69,7 +71,7 @@ type Entry struct {
 	Window *service.Window `yaml:"-"`
 	Source *Entry          `yaml:"-"`
 
-	// Only a migrated entry has these. AnyPlace says that its release recorded no location, or chose it by a cause. ProvesLine says that
+	// Only a converted entry has these. AnyPlace says that its release recorded no location, or chose it by a cause. ProvesLine says that
 	// it accepted the failure in any scenario in which the code showed the same line.
 	AnyPlace, ProvesLine bool `yaml:"-"`
 
@@ -122,13 +124,7 @@ func (e Entry) String() string {
 
 // Place names the code of the mistake. It is "" if that is not known.
 func (e Entry) Place() string {
-	names := xslices.Map(e.At, Place.String)
-	for _, role := range roles {
-		if len(names) == 0 {
-			names = e.Code[role]
-		}
-	}
-	return strings.Join(xslices.Union(names), " and ")
+	return strings.Join(xslices.Union(xslices.Map(e.At, Place.String)), " and ")
 }
 
 // Title returns the name of the mistake with its place.
@@ -137,13 +133,9 @@ func (e Entry) Title() string { return Title(e.String(), e.Place()) }
 // Title joins the name of a mistake and its place, which may be "".
 func Title(name, place string) string { return strings.TrimSuffix(name+" at "+place, " at ") }
 
-// ID is equal for entries that are about the same mistake of one trial. It may be accepted in several files, each with a reason.
+// ID is equal for entries that are about the same mistake of one trial.
 func (e Entry) ID() string {
-	key := e.identity()
-	if e.Accepted != "" && len(e.Code) > 0 && !e.IsExact() {
-		key += fmt.Sprintln(e.Code)
-	}
-	return fmt.Sprintf("%.4x", sha256.Sum256([]byte(key)))
+	return fmt.Sprintf("%.4x", sha256.Sum256([]byte(e.identity())))
 }
 
 func (e Entry) identity() string {
@@ -152,6 +144,9 @@ func (e Entry) identity() string {
 		return key + fmt.Sprintln(e.Step, e.Harm, xslices.Map(e.At, func(p Place) string { return fmt.Sprintln(p.Role, p, compact(p.Call)) }))
 	} else if e.Known == "" {
 		key += fmt.Sprintln(e.Step, e.Needs)
+	}
+	if len(e.Code) > 0 { // a bug may be accepted in several files, each with a reason
+		key += fmt.Sprintln(e.Code)
 	}
 	return key
 }

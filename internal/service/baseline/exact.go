@@ -15,12 +15,12 @@ import (
 const Dropped identity.Cause = "dropped-after-error"
 
 // IsExact reports whether an entry is limited to its situations, its harm and its place.
-func (e Entry) IsExact() bool { return e.Harm != "" || len(e.Situations) > 0 || len(e.At) > 0 }
+func (e Entry) IsExact() bool {
+	return e.Harm != "" || len(e.Situations) > 0 || len(e.At) > 0 && !e.At[0].WholeFile
+}
 
 // isLimited reports whether an entry accepts an early commit only where it has lost records before.
-func (e Entry) isLimited() bool {
-	return len(e.Under) > 0 && (e.Version == 0 || e.isEarly())
-}
+func (e Entry) isLimited() bool { return len(e.Under) > 0 && e.isEarly() }
 
 // sourceFile matches a line of code in the name of a situation.
 var sourceFile = regexp.MustCompile(`\S+\.\w+:\d+\b`)
@@ -69,7 +69,7 @@ func (e Entry) fits(seen Entry) bool {
 
 // isElsewhere reports whether a run went wrong at another place than the entry.
 func (e Entry) isElsewhere(seen Entry) bool {
-	return len(seen.At) > 0 && !hasPlaces(e.At, seen.At) && (seen.hasDecidingPlace() || len(e.At) > 0 && e.At[0].Role == seen.At[0].Role)
+	return len(seen.At) > 0 && !hasPlaces(e.At, seen.At) && (seen.hasDecidingPlace() || slices.ContainsFunc(e.At, func(p Place) bool { return p.Role == seen.At[0].Role }))
 }
 
 // Resembles reports whether two runs may have one mistake, by what they show without any knowledge of the code.
@@ -125,7 +125,7 @@ func (e *Entry) Join(other Entry) {
 		e.Under = e.underWith(other)
 	}
 	e.Observed, e.Since = xslices.Union(e.Observed, other.Observed), min(e.Since, other.Since)
-	e.Only, e.Code = xslices.Union(e.Only, other.Only), e.Code.With(other.Code)
+	e.Pipeline = e.Pipeline || other.Pipeline
 	e.Unproven = e.Cause != "" && e.IsExact() && (e.Unproven || other.Unproven || other.Cause == "")
 }
 

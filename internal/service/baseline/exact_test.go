@@ -43,7 +43,7 @@ var consumed = []identity.Sign{identity.Consumed}
 // loaded returns an entry as Read does, if a release before version 3 has stored it.
 func loaded(e Entry) Entry {
 	e.Observed = nil
-	return e.migrated()
+	return e.converted()
 }
 
 func dropped(words string) Entry {
@@ -81,10 +81,8 @@ func TestAnExactEntryAcceptsOnlyItsMistake(t *testing.T) {
 }
 
 func TestAStoredEntryKeepsItsMeaning(t *testing.T) {
-	old := loaded(changed(func(e *Entry) { e.Accepted, e.Code = "later", Code{"handler": {"pay.py"}} }))
-	elsewhere := dropped("")
-	elsewhere.Code = Code{"handler": {"other.py"}}
-	if !old.isWide() || !old.Covers(dropped("unlisted")) || !old.CoversFurther(dropped("refusal")) || old.CoversFurther(elsewhere) {
+	old := loaded(changed(func(e *Entry) { e.Accepted, e.Code = "later", map[string][]string{"handler": {"pay.py"}} }))
+	if len(List{old}.Notes()) != 1 || !old.Covers(dropped("unlisted")) || !old.CoversFurther(dropped("refusal")) || old.CoversFurther(dropped("file")) {
 		t.Error("it must accept each situation, but only its files")
 	}
 	old.Known = "a known bug of librdkafka"

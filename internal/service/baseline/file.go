@@ -25,7 +25,7 @@ const header = `# The mistakes that Trial knows. Commit this file.
 // Read returns the entries of a file. One that does not exist has none.
 func Read(file string) (List, error) {
 	d, err := read(file)
-	return xslices.Map(d.list, Entry.migrated), err
+	return xslices.Map(d.list, Entry.converted), err
 }
 
 func read(file string) (document, error) {
@@ -89,6 +89,7 @@ func (l List) with(entries List) List {
 			l[i] = l[i].updated(e)
 			keys[i] = keyOf(l[i])
 		}
+		l[i].Pipeline = false
 	}
 	return l
 }
@@ -114,9 +115,6 @@ func Add(file string, entries ...Entry) error {
 
 // stored returns an entry as a file has it.
 func (e Entry) stored() Entry {
-	if e.IsExact() {
-		e.Code = nil
-	}
 	e.dropPlainUnder()
 	if e.IsExact() || e.FailsNoRun() || e.isOfBroker() {
 		e.Label = e.ID()
@@ -136,11 +134,11 @@ func (e Entry) replaces(old Entry) bool {
 	switch {
 	case !e.IsExact():
 		// A kept warning runs in one situation, so it replaces only an entry that has this one.
-		return old.identity() == e.identity() && old.Code.covers(e.Code) && (old.migrated().Covers(e) || old.Accepted != "" && e.Accepted != "")
+		return old.identity() == e.identity() && (old.converted().Covers(e) || old.Accepted != "" && e.Accepted != "")
 	case !agree(old.Trial, e.Trial):
 		return false
 	case !old.IsExact():
-		return old.Accepted == "" && old.migrated().Covers(e) && (old.Situation == e.Situation || e.Lists(old.Situation))
+		return old.Accepted == "" && old.converted().Covers(e) && (old.Situation == e.Situation || e.Lists(old.Situation))
 	}
 	old.Trial = e.Trial
 	// Each odd input needs its own code, so each is kept by itself.
@@ -150,7 +148,7 @@ func (e Entry) replaces(old Entry) bool {
 
 // updated returns an entry of a file after the user has kept or accepted its mistake again.
 func (e Entry) updated(by Entry) Entry {
-	if e.IsExact() != by.IsExact() {
+	if e.IsExact() != by.IsExact() || e.mayBlameOther(by) {
 		return by
 	}
 	// An accepted entry of an earlier release keeps its rules, because the offer lacks the situations that these rules have accepted.

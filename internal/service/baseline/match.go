@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"fmt"
 	"slices"
 
 	"trial/internal/service"
@@ -18,6 +19,8 @@ func (e Entry) Covers(seen Entry) bool {
 	}
 	if e.IsWeakness() { // a bug of the service can have the same facts, and must not hide behind it
 		return e.Known == seen.Known && e.hasSymptomOf(seen)
+	} else if e.mayBlameOther(seen) {
+		return false
 	} else if seen.Kind == identity.Looping && e.Kind != identity.Looping {
 		return e.coversLoop(seen)
 	} else if e.Accepted == "" || !e.IsExact() {
@@ -33,7 +36,7 @@ func (e Entry) Covers(seen Entry) bool {
 func (e Entry) coversAnywhere(seen Entry) bool {
 	isSameProblem := e.Known == seen.Known || e.Known == known.NameOf(seen.Known) && e.Known != "" || e.Known == "" && slices.Contains(unnamedProblems, seen.Known)
 	switch {
-	case !isSameProblem || !e.hasSymptomOf(seen) || e.Accepted != "" && !e.Code.covers(seen.Code) || len(e.Only) > 0 && !slices.Contains(e.Only, seen.Situation):
+	case !isSameProblem || !e.hasSymptomOf(seen) || len(e.Only) > 0 && !slices.Contains(e.Only, seen.Situation):
 		return false
 	case e.Known != "": // its evidence is the same under all faults
 		return true
@@ -46,9 +49,9 @@ func (e Entry) coversAnywhere(seen Entry) bool {
 // isEarly reports whether the work on a lost record went on after its commit. The ledger shows that without any explanation.
 func (e Entry) isEarly() bool { return e.Cause == identity.EarlyRelease }
 
-// CoversFurther reports whether an entry of the first release covers a further record, after it has covered one in the same round.
+// CoversFurther reports whether an entry without a list of scenarios covers a further record, after it has covered one in the same round.
 func (e Entry) CoversFurther(seen Entry) bool {
-	return !e.IsExact() && e.hasFactsOf(seen) && e.Code.covers(seen.Code)
+	return !e.IsExact() && e.hasFactsOf(seen)
 }
 
 // coversLoop is for an entry with the symptom that a loop has when the run goes on: a stall, crashes, rebalances, or a Go test whose wait
@@ -103,7 +106,7 @@ func (e Entry) isSpecific() bool {
 // serves all work that the code defers.
 func (e Entry) hasLineOf(seen Entry) bool {
 	lines := xslices.Filter(e.At, func(p Place) bool {
-		return p.File != "" && (e.Kind != identity.Lost || p.Role != "commit" && p.Role != "acknowledgement")
+		return p.File != "" && !p.WholeFile && (e.Kind != identity.Lost || p.Role != "commit" && p.Role != "acknowledgement")
 	})
 	return seen.Located && seen.isSpecific() && hasPlaces(lines, seen.At)
 }
@@ -150,8 +153,11 @@ func (l List) WhyNew(seen Entry) (why string) {
 	for _, e := range l.Accepted() {
 		var difference string
 		switch isListed := slices.ContainsFunc(seen.Situations, e.Lists); {
+		case e.mayBlameOther(seen) && !e.IsWeakness() && e.Kind == seen.Kind && e.Promise == seen.Promise:
+			return fmt.Sprintf("%s has an entry for %s from an earlier release, which may name the wrong service of this pipeline, "+
+				"so it accepts nothing; if this is the bug that you accepted, %s", FileName, e.Title(), howToRefresh)
 		case !e.IsExact():
-			if !e.Code.covers(seen.Code) && e.hasFactsOf(seen) {
+			if e.hasSymptomOf(seen) && !e.AnyPlace && e.isElsewhere(seen) {
 				difference = " only in the files after code:"
 			}
 		case e.hasFactsOf(seen) && e.isLimited():

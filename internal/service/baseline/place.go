@@ -16,9 +16,18 @@ type Place struct {
 	// Call is as in the source. A handler has the call that it guards, and an unusual line has its condition.
 	Call string `yaml:"call,omitempty"`
 
+	// WholeFile says that the place stands for every line of its file that has the role.
+	WholeFile bool `yaml:"-"`
+
 	// These say what the file does not have any more; see List.InSource.
 	lacksFunction, lacksCall bool
 }
+
+// Anywhere stands for the folders of a path that differ between machines.
+const Anywhere = ".../"
+
+// roles are sorted by how precisely they locate a bug. One wrong setting or handler may serve the calls of many files.
+var roles = []string{"handler", "setting", "acknowledgement", "commit", "exception", "send", "call", "statement"}
 
 // The roles that have rules of their own.
 const settingRole, unusualRole = "setting", "unusual"
@@ -28,7 +37,7 @@ func (p Place) String() string {
 		return "a setting of its Kafka library"
 	}
 	var words []string
-	if name := callee(p.Call); p.Role == settingRole {
+	if name := callee(p.Call); p.Role == settingRole && !p.WholeFile {
 		words = append(words, "a setting")
 	} else if name != "" {
 		words = append(words, name+"()")
@@ -43,6 +52,8 @@ func (p Place) is(seen Place) bool {
 	sameFile := p.File == "" || standsFor(p.File, seen.File) || standsFor(seen.File, p.File)
 	sameCall := compact(p.Call) == compact(seen.Call) || p.lacksCall && (p.Role == settingRole || callee(p.Call) == callee(seen.Call))
 	switch {
+	case p.WholeFile:
+		return p.Role == seen.Role && (sameFile || seen.File == "")
 	case p.Role != seen.Role || !sameCall:
 		return false
 	case sameFile:
@@ -52,6 +63,11 @@ func (p Place) is(seen Place) bool {
 	}
 	// The name of a class or a package often changes with that of its file.
 	return (p.lacksCall || p.lacksFunction) && ownName(p.Function) == ownName(seen.Function)
+}
+
+func standsFor(name, file string) bool {
+	end, isOpen := strings.CutPrefix(name, Anywhere)
+	return name == file || isOpen && strings.HasSuffix("/"+file, "/"+end)
 }
 
 // hasPlaces reports whether each place of a run is among the given ones.

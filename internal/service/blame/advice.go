@@ -117,5 +117,5 @@ func (f Finding) Shown() (Finding, bool) {
 	if !f.isAdvised {
 		f.Places = slices.DeleteFunc(slices.Clone(f.Places), func(p Place) bool { return p.Role == Setting })
 	}
-	return f, f.Text != "" && !f.isHidden
+	return f, f.Text != ""
 }

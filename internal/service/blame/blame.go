@@ -60,7 +60,6 @@ type Finding struct {
 
 	groups    int // see Machine
 	isAdvised bool
-	isHidden  bool // it only locates the failure for baselines
 }
 
 // Machine is what a run knows about the programs of a machine.

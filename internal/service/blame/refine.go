@@ -10,30 +10,18 @@ import (
 // endlessRetry is the code of the finding that a handler still catches one error for one record.
 const endlessRetry = "endless-retry"
 
-// Explain returns the findings for a failure, and corrects its cause by what they show. Those of its trail locate it for baselines. If
-// the explanation follows another copy of the record, a report shows the findings for that copy in their place.
+// Explain returns the findings for a failure, and corrects its cause by what they show.
 func (r *Run) Explain(failure *promise.Failure) []Finding {
 	shown := r.Story(failure.Trail())
 	if !failure.Traced() { // a loop has its own cause
 		return shown
 	}
-	var hidden []Finding
-	if t := failure.ShownTrail(); t != nil {
-		hidden, shown = shown, r.Story(*t)
-		for i := range hidden {
-			hidden[i].isHidden = true
-		}
-		for i := range shown {
-			shown[i].OnlyShown = true
-		}
-	}
-	if refine(failure, shown); failure.ShownTrail() == nil {
-		shown = r.withMarker(failure, shown)
-	}
+	refine(failure, shown)
+	shown = r.withMarker(failure, shown)
 	for i, f := range shown {
 		shown[i].Aside = f.Weak || !failure.Explanation().Involves(f.Machine, f.line())
 	}
-	return append(hidden, shown...)
+	return shown
 }
 
 func refine(failure *promise.Failure, all []Finding) {

@@ -24,8 +24,8 @@ func (t *lossRules) released() (Loss, Claim) {
 	if outputs := t.Outputs(x.ID); len(outputs) == 1 && !r.Early && !ledger.Acked(outputs[0]) {
 		t.OnlySend = outputs[0].Send().Batch
 	}
-	if h := x.FindHandoff(); h != nil && !marked.Exists() {
-		return t.relayed(h)
+	if x.Handoff != nil && !marked.Exists() {
+		return t.relayed(x.Handoff)
 	}
 	t.Interruption = x.Interruption()
 	proof := Proof{"fetch": t.fetch, "release": t.release}
@@ -132,7 +132,7 @@ func (t *lossRules) describeCommit() {
 		t.release.as("committed")
 	case i >= 0:
 		t.release.with(later, covered[i])
-	case t.attempts.DoneBy(by) || x.FindHandoff() != nil || slices.ContainsFunc(covered, hasOutput): // the loss came after that work
+	case t.attempts.DoneBy(by) || x.Handoff != nil || slices.ContainsFunc(covered, hasOutput): // the loss came after that work
 		t.release.as("committed")
 	default:
 		t.release.saying(none, fmt.Sprint(x.Record.Offset)).Tries = len(covered)

@@ -1,7 +1,6 @@
 package causes
 
 import (
-	"math/big"
 	"slices"
 	"strings"
 
@@ -16,21 +15,20 @@ type resultRules struct {
 	x *ledger.Result
 }
 
-// OfResult explains a wrong result that no single lost record accounts for. It also returns the record that the explanation follows.
-func OfResult(x *ledger.Result) (*Explanation, ledger.Record) {
+// OfResult explains a wrong result that no single lost record accounts for.
+func OfResult(x *ledger.Result) *Explanation {
 	t, r, work := resultRules{newTimeline(x.Ledger), x}, x.Record, x.Work
-	switch only := t.onlyExcess(); {
+	switch {
 	case x.Silent != nil:
 		t.silent(r)
 		t.surroundings(r, work)
-		return t.finish(r.Producer()), r
+		return t.finish(r.Producer())
 	case x.Stale != nil:
 		t.stale(x.Stale)
 	case x.Overlap != nil:
 		t.lostUpdate(x.Overlap[0], x.Overlap[1])
-	case only != nil && !x.HasExcess(r):
-		r, work = only[0].Record, ledger.Work{Machine: only[0].Machine, From: only[0].At, To: only[0].At + ledger.Recently}
-		t.withExcess(only)
+	case x.Only != nil:
+		t.withExcess(x.Only)
 	case x.Redelivery != nil:
 		t.introduce("intro-received-twice", r)
 		t.sent(r)
@@ -40,7 +38,7 @@ func OfResult(x *ledger.Result) (*Explanation, ledger.Record) {
 	}
 	if r.Topic == "" || x.Stale != nil {
 		t.row(r)
-		return t.finish(work.Machine), r
+		return t.finish(work.Machine)
 	}
 	t.surroundings(r, work)
 	t.advise("", "", "", nil)
@@ -48,7 +46,7 @@ func OfResult(x *ledger.Result) (*Explanation, ledger.Record) {
 		t.Cause = Claim{}
 		t.doubt(claim(DoubtRecord, nil))
 	}
-	return t.finish(work.Machine), r
+	return t.finish(work.Machine)
 }
 
 func (t resultRules) introduce(wording string, r ledger.Record) {
@@ -109,16 +107,6 @@ func (t resultRules) nearFault(got *ledger.Delivery) {
 		t.sentAll(sends)
 	}
 	t.hitOrCrashed(got.Machine, got.At, t.x.Work.To)
-}
-
-// onlyExcess returns the deliveries of the one input that has the amount by which the result is off, or nil.
-func (t resultRules) onlyExcess() []*ledger.Delivery {
-	all := t.x.Exact
-	isOther := func(d *ledger.Delivery) bool { return d.Record.Place() != all[0].Record.Place() }
-	if len(all) == 0 || slices.ContainsFunc(all, isOther) || new(big.Rat).Abs(t.x.Excess).Cmp(big.NewRat(1, 1)) == 0 { // a 1 is in many records
-		return nil
-	}
-	return all
 }
 
 // withExcess adds each delivery of that input.

@@ -18,8 +18,9 @@ type Identity struct {
 	Machine string // "" if the run does not show one
 	Step    Step   // of a lost record; "" if it shows none
 	// Gone says that the record has no effect, and that nothing will deliver it again.
-	Gone  bool
-	Trail Trail
+	Gone       bool
+	InPipeline bool // see ledger.Loss.InPipeline
+	Trail      Trail
 }
 
 // OfLoss identifies a record without its effect.
@@ -31,13 +32,29 @@ func OfLoss(x *ledger.Loss) Identity {
 	t.addSetting(x)
 	t.addLastAttempt(x)
 	first := firstStep(x)
-	id := Identity{Signs: []Sign{signOf(x, t)}, Step: first.step, Trail: t, Machine: cmp.Or(owner(x, t), first.machine, x.Work.Machine, t.Machine)}
+	id := Identity{Signs: []Sign{signOf(x, t)}, Step: first.step, Trail: t, Machine: cmp.Or(owner(x, t), first.machine, x.Work.Machine, t.Machine), InPipeline: x.InPipeline()}
+	if x.Handoff.ChangesService() && !t.Marked {
+		return ofRelay(x)
+	}
 	id.Gone = !x.Held && (x.Release != nil || x.Skip != nil || x.ShareStart != nil || id.Step != "" && id.Step != AtDelivery)
 	if id.Step == AtRelease && !x.Release.Early && x.Release.Aborted == nil && slices.ContainsFunc(x.Faults, func(f ledger.Fault) bool {
 		return f.Action() == faults.Power && f.Time() >= x.Input.At && slices.ContainsFunc(x.Stores, f.Names)
 	}) {
 		id.Step = AtReleaseOrInStore
 	}
+	return id
+}
+
+// ofRelay identifies the loss of a record that one service had safely stored for another, so that its commit was right.
+func ofRelay(x *ledger.Loss) Identity {
+	id := Identity{Signs: []Sign{Stored}, Step: InStore, Gone: !x.Held, InPipeline: true}
+	var work ledger.Work
+	if read := x.Handoff.Read; read != nil {
+		id.Signs, id.Machine, work = []Sign{Consumed}, read.Machine, ledger.Work{Machine: read.Machine, From: read.Sent, To: read.Sent + ledger.Recently}
+	}
+	id.Trail = trailOf(x.Ledger, x.Record, x.ID, work)
+	id.Trail.Lost = true
+	id.Trail.addLastAttempt(x)
 	return id
 }
 
@@ -135,7 +152,7 @@ func signOf(x *ledger.Loss, t Trail) Sign {
 		return Unreplicated
 	case x.IsShared() && x.Held:
 		return Pending
-	case r.IsRequest() || x.IsShared():
+	case r.IsRequest() || x.IsShared() || x.Discarded != nil:
 		return Consumed
 	}
 	got := x.Last(ledger.Forever, ledger.Delivers(r))
@@ -217,11 +234,8 @@ func OfReordering(x *ledger.Reordering) Identity {
 	return Identity{Machine: cmp.Or(x.Effects[0].Machine, t.Machine), Trail: t}
 }
 
-// OfResult identifies a wrong result. Its signs are those of the comparison, unless it is missing because of one record.
+// OfResult identifies a wrong result that no single lost record accounts for. Its signs are those of the comparison.
 func OfResult(x *ledger.Result) Identity {
-	if x.Loss != nil {
-		return OfLoss(x.Loss)
-	}
 	work := x.Work
 	if r := x.Silent; r != nil {
 		work = ledger.Work{Machine: r.Producer(), From: r.At, To: ledger.Forever}

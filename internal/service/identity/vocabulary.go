@@ -44,6 +44,7 @@ const (
 	Unread       Sign = "unread"       // the consumers moved past it in another way, and never received it
 	Consumed     Sign = "consumed"     // the service received it, and moved on
 	Failed       Sign = "failed"       // the same, after its last attempt had ended with an error
+	Stored       Sign = "stored"       // the service stored it for another service, which never read it
 	Unreplicated Sign = "unreplicated" // the brokers lost a write that did not wait for all replicas
 
 	// A record with several effects:
@@ -58,7 +59,7 @@ const (
 )
 
 // Signs has all signs.
-var Signs = []Sign{Pending, Reset, Unread, Consumed, Failed, Unreplicated, Redelivered, DeliveredOnce, TooHigh, TooLow, MissingRows, ExtraRows}
+var Signs = []Sign{Pending, Reset, Unread, Consumed, Failed, Stored, Unreplicated, Redelivered, DeliveredOnce, TooHigh, TooLow, MissingRows, ExtraRows}
 
 // Direction returns the sign of a number that is too high by excess. It returns none if that is nil or 0.
 func Direction(excess *big.Rat) []Sign {

@@ -115,7 +115,7 @@ func (l *Ledger) AttemptsFor(r Record, id string) (all Attempts) {
 			all = append(all, Attempt{Machine: x.Machine, From: x.At, To: x.At, Done: true})
 		}
 	}
-	if l.scope.isNarrow && r.sent != nil && !r.IsRequest() { // earlier ones were for earlier copies
+	if l.scope != nil && r.sent != nil && !r.IsRequest() { // earlier ones were for earlier copies
 		return slices.DeleteFunc(all, func(a Attempt) bool { return a.From <= r.sent.At })
 	}
 	return all

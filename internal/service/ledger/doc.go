@@ -15,7 +15,7 @@
 // # Invariants
 //
 //   - a trace has only what frames, statements, facts of the brokers, faults and the output of programs show
-//   - baselines depend on the fields of a trace, so their meaning must not change; a better explanation adds a field or a query
+//   - a failure has one trace, from which both its baseline entry and its report come
 //
 // Not here: who is to blame (causes), what baselines match (identity), sentences (text).
 package ledger

@@ -7,7 +7,6 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/faults"
-	"trial/faults/catalog"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
@@ -28,7 +27,7 @@ type Ledger struct {
 	Partial   bool
 	IsEarlier func(id, content string) bool
 
-	scope   scope
+	scope   *scope             // nil unless the ledger traces a loss
 	outputs map[string]Records // see Outputs
 }
 
@@ -107,8 +106,7 @@ const (
 func (l *Ledger) FirstEnd(machine string, from time.Duration) time.Duration {
 	first := Forever
 	for _, f := range l.Faults {
-		// Stored identities also count a kill of another node at an injection point of the machine.
-		if f.Own >= 0 && f.Time() >= from && catalog.Of(f.Action()).EndsProcess() && f.Names(machine) && (!l.scope.isNarrow || f.Ends(machine)) {
+		if f.Time() >= from && f.Ends(machine) {
 			first = min(first, f.Time())
 		}
 	}

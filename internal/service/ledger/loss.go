@@ -54,10 +54,13 @@ type Loss struct {
 	Held    bool // the group has not moved on
 	Release *Release
 	Stored  *Stored
+	Handoff *Handoff
 }
 
-// TraceLoss follows an input as far as the run shows it.
-func (l *Ledger) TraceLoss(input Record) *Loss {
+// TraceLoss follows an input as far as the run shows it. A service may requeue a record or derive several outputs from it, and then only
+// one of them is missing. words are those of the missing output, if it is known.
+func (l *Ledger) TraceLoss(input Record, words []string) *Loss {
+	l = l.scopedTo(input, words)
 	x := &Loss{Partition: &Partition{Ledger: l}, Input: input, ID: input.ID(), Path: Path{Record: input}}
 	if l.Partial && l.Untimed { // statements don't show which of the rows they are for
 		return x
@@ -67,12 +70,18 @@ func (l *Ledger) TraceLoss(input Record) *Loss {
 	}
 	if x.Path = l.Follow(input); x.Record.IsRequest() {
 		x.traceRequest()
-		return x
+	} else {
+		x.traceRecord()
 	}
-	x.Partition = l.PartitionOf(x.Record)
-	if l.scope.isNarrow {
-		x.forgetDiscarded()
+	if x.Release != nil {
+		x.Handoff = x.findHandoff()
 	}
+	return x
+}
+
+func (x *Loss) traceRecord() {
+	x.Partition = x.PartitionOf(x.Record)
+	x.forgetDiscarded()
 	if x.Unsent == nil {
 		x.Removed = x.removal(x.Record)
 	}
@@ -87,7 +96,6 @@ func (l *Ledger) TraceLoss(input Record) *Loss {
 	case x.Unsent == nil:
 		x.traceUndelivered()
 	}
-	return x
 }
 
 // forgetDiscarded removes a fetch that the service was right to drop: the group came back for the record, but retention or compaction

@@ -52,7 +52,7 @@ func (l *Ledger) Follow(r Record) (path Path) {
 			path.Unsent = &later[0]
 		}
 	}
-	if l.scope.isNarrow && r.sent != nil {
+	if l.scope != nil && r.sent != nil {
 		l.scope.topics = maps.Clone(read)
 		maps.Copy(l.scope.topics, seen)
 		delete(l.scope.topics, l.Output)
@@ -83,28 +83,45 @@ func (l *Ledger) requeue(r Record, copies Records) *Record {
 	})
 }
 
-// scope says which sends count as attempts for a lost record. In the zero value, all that have its id do.
+// scope says which sends count as attempts for a lost record. Without one, all that have its id do.
 type scope struct {
-	isNarrow bool
-	input    Record
-	marks    []string        // see Marks
-	topics   map[string]bool // through which the record must pass
-	beside   map[string]bool // see isBeside
+	input  Record
+	marks  []string        // see Marks
+	topics map[string]bool // through which the record must pass
+	beside map[string]bool // see isBeside
 }
 
-// Narrow traces a loss again, and now tells apart what has the record's id: a service may requeue a record or derive several outputs
-// from it, and then only one of them is missing. words are those of the missing output, if it is known.
-//
-// Reports tell the narrow trace. Stored baselines identify a failure by the wide one.
-func (x *Loss) Narrow(words []string) *Loss {
-	l, own := *x.Ledger, x.Outputs(x.ID)
+// scopedTo returns a ledger for the loss of an input, whose missing output has some words.
+func (l Ledger) scopedTo(input Record, words []string) *Ledger {
 	// A word that no output has, or a number, may have been generated in the run without faults.
 	marks := xslices.Filter(words, func(word string) bool {
 		has := func(r Record) bool { return r.Topic == l.Output && slices.Contains(WordsOf(r), word) }
+		own := l.Outputs(input.ID())
 		return !isNumber.MatchString(word) && xslices.Count(own, has) < len(own) && slices.ContainsFunc(l.Sends, has)
 	})
-	l.scope, l.outputs = scope{isNarrow: true, input: x.Input, marks: marks}, nil
-	return l.TraceLoss(x.Input)
+	l.scope, l.outputs = &scope{input: input, marks: marks}, nil
+	return &l
+}
+
+// InPipeline reports whether the records of the check pass through several stages: a retry topic, or more than one service.
+func (x *Loss) InPipeline() bool {
+	services := func(machines []string) []string {
+		return slices.DeleteFunc(xslices.Union(xslices.Map(machines, ServiceOf)), func(s string) bool { return s == "" })
+	}
+	if len(x.Requeues) > 0 || x.Handoff.ChangesService() {
+		return true
+	} else if len(services(x.Machines)) < 2 {
+		return false
+	}
+	first := xslices.Filter(x.Machines, func(m string) bool { return slices.Contains(x.Tap.UseOf(m).Reads, x.Input.Topic) })
+	if x.Input.IsRequest() {
+		first = xslices.Map(x.Inputs, func(r Record) string { return cmp.Or(r.sent, &Send{}).Broker })
+	}
+	last := services(xslices.Map(x.Effects, Effect.by))
+	if len(last) == 0 { // rows in a store don't show who wrote them
+		last = services(x.Machines)
+	}
+	return len(x.Hops) > 0 || slices.ContainsFunc(last, func(s string) bool { return !slices.Contains(services(first), s) })
 }
 
 // Marks returns the words that tell the missing output from the record's other outputs.
@@ -120,14 +137,14 @@ func (x *Loss) Siblings() Records {
 
 // isSibling reports whether an output is another one of its record than the missing one.
 func (l *Ledger) isSibling(x Record) bool {
-	return slices.ContainsFunc(l.scope.marks, func(word string) bool { return !slices.Contains(WordsOf(x), word) })
+	return l.scope != nil && slices.ContainsFunc(l.scope.marks, func(word string) bool { return !slices.Contains(WordsOf(x), word) })
 }
 
 // isBeside reports whether a record in another topic than that of the effects does nothing towards the effect, as an audit record
 // does. The first input that has its effect then has one there, too. Other topics may be for retries or dead letters.
 func (l *Ledger) isBeside(x Record) bool {
-	s := &l.scope
-	if !s.isNarrow || s.topics[x.Topic] {
+	s := l.scope
+	if s == nil || s.topics[x.Topic] {
 		return false
 	}
 	if s.beside == nil {
@@ -154,7 +171,7 @@ func (l *Ledger) healthyInput(like Record) (Record, string) {
 
 // isRequeued reports whether a consumer of the topic of r has sent x back to it.
 func (l *Ledger) isRequeued(x, r Record) bool {
-	return l.scope.isNarrow && x.sent.At > r.sent.At && slices.Contains(l.Tap.UseOf(x.sent.Producer).Reads, r.Topic)
+	return l.scope != nil && x.sent.At > r.sent.At && slices.Contains(l.Tap.UseOf(x.sent.Producer).Reads, r.Topic)
 }
 
 // Handoff is a hop through a database, as in the outbox pattern: one machine stores the record, and a relay reads it from there.
@@ -162,11 +179,15 @@ type Handoff struct {
 	Write *wiretap.Statement
 	Read  *wiretap.Statement // the last one that returned the record, or nil
 	Next  *wiretap.Statement // the first write that its machine committed from then on, or nil
+	Relay string             // the service that has read the record, or else the one that reads the others
 }
 
-// FindHandoff returns the hop that follows the last delivery of a lost record, or nil. A read by the same service may only check for
+// ChangesService reports whether there is a handoff, and its relay is not the service that stored the record.
+func (h *Handoff) ChangesService() bool { return h != nil && h.Relay != ServiceOf(h.Write.Machine) }
+
+// findHandoff returns the hop that follows the last delivery of a lost record, or nil. A read by the same service may only check for
 // a duplicate, so it counts only if healthy records also come back from the database before their effect.
-func (x *Loss) FindHandoff() *Handoff {
+func (x *Loss) findHandoff() *Handoff {
 	all := slices.Concat(x.Tap.Stores.Statements, x.Transactions)
 	find := func(id string) *Handoff {
 		h := &Handoff{}
@@ -189,11 +210,12 @@ func (x *Loss) FindHandoff() *Handoff {
 		isRelayed := usual.Write != nil && slices.ContainsFunc(all, func(s *wiretap.Statement) bool {
 			return usual.Write.Sent < s.Sent && s.Sent <= effect.At && s.Machine == effect.Machine && HasID(id, s.Values...)
 		})
-		if !isRelayed {
+		if h.Relay = ServiceOf(effect.Machine); !isRelayed {
 			return nil
 		}
 	}
 	if h.Read != nil {
+		h.Relay = ServiceOf(h.Read.Machine)
 		for _, s := range slices.Backward(all) {
 			if s.Took() && s.Machine == h.Read.Machine && s.Sent >= h.Read.Sent && s != h.Write {
 				h.Next = s

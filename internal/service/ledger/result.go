@@ -42,6 +42,8 @@ type Result struct {
 
 	// Exact has the deliveries of the records that have both the word and the amount by which the result is off.
 	Exact []*Delivery
+	// Only is Exact if these are the deliveries of one record, which is then Record, and no redelivery has the amount.
+	Only []*Delivery
 }
 
 // Stale is an older and a newer input with one word, with the writes of the values of each.
@@ -67,7 +69,7 @@ func (l Ledger) TraceResult(d Difference, words []string, missing bool) *Result 
 				l.Effects = xslices.AppendNew(l.Effects, Effect{Machine: r.Producer()})
 			}
 		}
-		x.Loss = l.TraceLoss(x.Record)
+		x.Loss = l.TraceLoss(x.Record, words)
 	} else if last, found := x.firstSilent(); found {
 		last.At = last.sent.At
 		x.Record, x.Silent = last, &last
@@ -97,12 +99,21 @@ func (x *Result) findSuspect(words []string, candidates Records, missing bool) {
 	switch near := cmp.Or(nearestToFault(single(x.Exact), x.Faults), nearestToFault(single(all), x.Faults)); {
 	case overlap && !(repeats && x.HasExcess(got.Record)):
 		x.Overlap, x.Work = &[2]Update{first, second}, Work{second.Write.Machine, min(first.Read.Sent, second.Read.Sent), second.Write.Txn.Ended}
+	case x.hasOneExact() && (repeats && !x.HasExcess(got.Record) || !repeats && (near == nil || !x.HasExcess(near.Record))):
+		d := x.Exact[0]
+		x.Only, x.Record, x.Work = x.Exact, d.Record, Work{d.Machine, d.At, d.At + Recently}
 	case repeats:
 		x.Redelivery = x.redelivery(got.Record, []*Delivery{got, again}, Effect{At: got.At, Machine: got.Machine}, Effect{At: again.At, Machine: again.Machine})
 		x.Record, x.Work = got.Record, x.Redelivery.Work
 	case related != nil && near != nil:
 		x.Record, x.NearFault, x.Work = near.Record, near, Work{near.Machine, near.At, near.At + Recently}
 	}
+}
+
+// hasOneExact reports whether a single input has the amount by which the result is off.
+func (x *Result) hasOneExact() bool {
+	isOther := func(d *Delivery) bool { return d.Record.Place() != x.Exact[0].Record.Place() }
+	return len(x.Exact) > 0 && !slices.ContainsFunc(x.Exact, isOther) && new(big.Rat).Abs(x.Excess).Cmp(big.NewRat(1, 1)) != 0 // a 1 is in many records
 }
 
 func (x *Result) findStale(older, newer Record) {

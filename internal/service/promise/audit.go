@@ -1,7 +1,6 @@
 package promise
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -77,12 +76,6 @@ type delivery struct {
 	at     time.Duration
 }
 
-// countBelow returns how many deliveries precede an offset. Their offsets must rise.
-func countBelow(all []delivery, offset int64) int {
-	n, _ := slices.BinarySearchFunc(all, offset, func(d delivery, offset int64) int { return cmp.Compare(d.offset, offset) })
-	return n
-}
-
 // advance is a confirmed commit that covered new records.
 type advance struct {
 	*ledger.ClientEvent
@@ -132,7 +125,7 @@ func (g *groupCommits) readDeliveries(tap *wiretap.Tap, members []string, events
 		}
 		if machine := tap.Machine(e); slices.Contains(members, machine) {
 			r, at := g.reader(worker{machine, tap.Partition(e)}), time.Duration(e.At)
-			r.uncommitted, g.input[machine] = append(r.uncommitted[:countBelow(r.uncommitted, e.Offset)], delivery{e.Offset, at}), at
+			r.uncommitted, g.input[machine] = append(r.uncommitted[:xslices.CountBelow(r.uncommitted, e.Offset, func(d delivery) int64 { return d.offset })], delivery{e.Offset, at}), at
 		}
 	}
 	return events
@@ -162,7 +155,7 @@ func (g *groupCommits) read(e *ledger.ClientEvent) {
 	if g.asked[e.In] = e.Offset; e.Done == 0 {
 		return
 	}
-	below := countBelow(r.uncommitted, e.Offset)
+	below := xslices.CountBelow(r.uncommitted, e.Offset, func(d delivery) int64 { return d.offset })
 	if moved := g.moved[e.Machine]; below > 0 && (moved == 0 || e.At > moved+onRebalance) {
 		g.advances = append(g.advances, advance{e, below, r.uncommitted[0].at, g.input[e.Machine]})
 	}

@@ -58,7 +58,7 @@ func (a Audit) firstBehind(w CommitWait, since time.Duration, batches int) *behi
 		for _, r := range g.readers {
 			open := r.uncommitted
 			if c := g.committed[r.in]; c != nil {
-				open = open[countBelow(open, c.Offset):]
+				open = open[xslices.CountBelow(open, c.Offset, func(d delivery) int64 { return d.offset }):]
 			}
 			if len(open) == 0 || !topics[r.in.Topic] && !(needsCommits && g.owners[r.in] != nil) || p.needsInput && len(open) <= batches*p.batch {
 				continue

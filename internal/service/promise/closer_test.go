@@ -45,8 +45,8 @@ func TestTheLastRetryCopyIsFollowed(t *testing.T) {
 	f := s.broken(AtLeastOnce)
 	tells(t, f, "why attempt-not-retried", "produced app-1 n1 retry-0@1", "consumed app-1 retry-0@1", "call app-1 rejected 503", "committed app-1 retry-0@2", noFix)
 	omits(t, f, "committed app-1 retry-0@1")
-	if m := f.Mistake(nil); m.Cause != identity.EarlyRelease || m.Step != identity.AtRelease || f.ProvenCause() != "" || f.ShownTrail() == nil {
-		t.Errorf("stored baselines have an early release, which reports must not show: %+v, %q", m, f.ProvenCause())
+	if m := f.Mistake(nil); m.Cause != "" || f.Trail().Record.Place() != "retry-0@1" || !f.InPipeline() {
+		t.Errorf("the entry %+v is about %v, and not about the copy that the report shows", m, f.Trail().Record)
 	}
 }
 
@@ -75,7 +75,7 @@ func TestTheMissingOutputOfSeveralIsFollowed(t *testing.T) {
 	}
 	f := missing("b1", "nut")
 	tells(t, f, "why commit-before-work", "produced app-1 n1 out-0@2 ok", "committed app-1 in-0@2", "fact no-output: [^\n]*nut")
-	if m := f.Mistake(nil); f.Loss != causes.CommittedEarly || m.Cause != "" || m.Step != identity.AtRelease {
+	if m := f.Mistake(nil); f.Loss != causes.CommittedEarly || m.Cause != identity.EarlyRelease || m.Step != identity.AtRelease {
 		t.Errorf("%s, %+v", f.Loss, m)
 	}
 	tells(t, missing("b1", "unheard"), "no cause", noFix)
@@ -170,8 +170,8 @@ func TestARowThatWasOverwrittenShowsTheOverwritingStatement(t *testing.T) {
 	s.sql("app-1", true, "update balances set old for acct")
 	f := s.wrongRow(Check{RowKey: []string{"acct"}, Got: []string{"old"}, Want: []string{"new"}}, true, "new", "acct")
 	tells(t, f, "why stale-overwrite: app-1", "set new for acct ok x1\ndb-commit app-2", "set old for acct ok x1\ndb-commit app-1")
-	if was := s.wrongRow(Check{}, true, "new", "acct").Mistake(nil); f.Mistake(nil).String() != was.String() {
-		t.Errorf("%v does not match the stored %v", f.Mistake(nil), was)
+	if f.Missing() || len(f.Trail().Acts) != 1 || f.Trail().Acts[0].Purpose != identity.OlderValues {
+		t.Errorf("the entry is about %+v, and not about the overwrite that the report shows", f.Trail())
 	}
 }
 

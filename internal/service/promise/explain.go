@@ -52,7 +52,8 @@ func (b *Check) explain(l *ledger.Ledger) *Failure {
 		f.complete(identity.OfDuplicate(x), causes.OfDuplicate(x, isResent))
 		f.Headline = b.countHeadline(f, nil)
 	case b.symptom == Lost:
-		x := b.explainLoss(f, l.TraceLoss(r), nil)
+		x := l.TraceLoss(r, nil)
+		b.explainLoss(f, x)
 		f.Headline = b.countHeadline(f, causes.Waiting(x, f.Loss, b.violating))
 	}
 	if b.repeatsLookAlike() {
@@ -70,20 +71,14 @@ func (b *Check) failure(l *ledger.Ledger) *Failure {
 	return &Failure{Kind: b.symptom, Promise: b.Title, Record: b.record, Headline: b.headline, Affected: b.affected, Checked: b.checked, check: b, run: l}
 }
 
-// explainLoss identifies a loss by its trace, and explains it by the narrow one, which it returns. words are those of the missing
-// output, if it is known.
-func (b *Check) explainLoss(f *Failure, x *ledger.Loss, words []string) *ledger.Loss {
+func (b *Check) explainLoss(f *Failure, x *ledger.Loss) {
 	var partial *causes.Partial
 	if t := b.tallies[x.ID]; x.Partial {
 		partial = &causes.Partial{Has: len(t.groups), Needs: t.need, Last: ledger.Attribute(t.groups[len(t.groups)-1][:1], x.Sends)[0]}
 		f.AddFact(causes.FactOutputsCounted, "%s", b.describeMissing(x.ID))
 	}
-	narrow := x.Narrow(words)
-	if f.group, f.work = narrow.Group, narrow.Work; narrow.Record.Place() != x.Record.Place() {
-		f.shownTrail = new(identity.OfLoss(narrow).Trail)
-	}
-	f.complete(identity.OfLoss(x), causes.OfLoss(narrow, partial))
-	return narrow
+	f.group, f.work = x.Group, x.Work
+	f.complete(identity.OfLoss(x), causes.OfLoss(x, partial))
 }
 
 // ExplainResult returns the failure for a wrong result, with what has happened to the records and statements that concern it. what
@@ -94,24 +89,20 @@ func (b *Check) ExplainResult(w *Witness, faults Faults, what string, words []st
 }
 
 func (b *Check) explainResult(l *ledger.Ledger, what string, words []string, missing bool) *Failure {
-	x := l.TraceResult(b.Difference, words, missing)
+	if b.RowKey != nil { // the row is not lost, but has other values
+		words = b.RowKey
+	}
+	x := l.TraceResult(b.Difference, words, missing && b.RowKey == nil)
 	b.symptom, b.record = WrongResult, x.Record
 	f := b.failure(x.Ledger)
 	f.Headline, f.Intro = Lines(b.Title + ": " + what)
 	f.fallsShort = missing || b.Excess != nil && b.Excess.Sign() < 0
-	if x.Loss != nil && b.RowKey == nil {
-		b.explainLoss(f, x.Loss, words)
-		return f
+	if x.Loss != nil {
+		b.explainLoss(f, x.Loss)
+	} else {
+		f.work = x.Work
+		f.complete(identity.OfResult(x), causes.OfResult(x))
 	}
-	shown, id := x, identity.OfResult(x)
-	if b.RowKey != nil {
-		shown = l.TraceResult(b.Difference, b.RowKey, false)
-	}
-	why, r := causes.OfResult(shown)
-	if f.Record, f.work = r, shown.Work; r.Place() != x.Record.Place() || id.Trail.Lost {
-		f.shownTrail = &identity.Trail{}
-	}
-	f.complete(id, why)
 	return f
 }
 
@@ -120,8 +111,6 @@ func (f *Failure) complete(id identity.Identity, why *causes.Explanation) {
 	f.id, f.Observed, f.Replica, f.Service = id, id.Signs, id.Machine, ServiceOf(id.Machine)
 	if f.tell(why); ServiceOf(why.Blamed) == f.Service {
 		f.Replica = why.Blamed
-	} else {
-		f.blamed = &why.Blamed
 	}
 	if isEarly := id.Trail.Release != nil && id.Trail.Release.Early; isEarly {
 		f.Advice.Cause = identity.EarlyRelease

@@ -22,7 +22,7 @@ type Failure struct {
 	Subject string
 	// Observed refines the symptom.
 	Observed []identity.Sign
-	// Replica is the machine that the failure belongs to, and Service its service. Each is "" if the run does not show it. See Blames.
+	// Replica is the machine that the failure belongs to, and Service its service. Each is "" if the run does not show it.
 	Service, Replica string
 	Record           Record // its topic is "" if the failure concerns no single record
 
@@ -49,11 +49,9 @@ type Failure struct {
 
 	id         identity.Identity
 	why        causes.Explanation
-	blamed     *string         // see Blames
-	shownTrail *identity.Trail // see ShownTrail
-	check      *Check          // that has found it, or nil
-	run        *ledger.Ledger  // of that check
-	group      string          // of the service
+	check      *Check         // that has found it, or nil
+	run        *ledger.Ledger // of that check
+	group      string         // of the service
 	work       ledger.Work
 	fallsShort bool // of a wrong result: it lacks a row, or a number is too low
 	ofVaried   bool // Record is a varied one
@@ -156,15 +154,6 @@ func (f *Failure) Brief() []string {
 	return lines
 }
 
-// Blames returns the service and the machine that a report names. In a pipeline that is the last one that had the record, or none if
-// the run does not show it. Baselines keep matching Service.
-func (f *Failure) Blames() (service, machine string) {
-	if f.blamed == nil {
-		return f.Service, f.Replica
-	}
-	return ServiceOf(*f.blamed), *f.blamed
-}
-
 // Explanation returns the cause with its proof. Refine changes it.
 func (f *Failure) Explanation() *causes.Explanation { return &f.why }
 
@@ -180,9 +169,6 @@ func (f *Failure) ProvenCause() identity.Cause {
 func (f *Failure) Work() (machine string, from, to time.Duration) {
 	return f.work.Machine, f.work.From, min(f.work.To, f.work.From+ledger.Recently)
 }
-
-// ShownTrail returns the trail of the record or the copy that the explanation follows. It is nil if that is the one of Trail.
-func (f *Failure) ShownTrail() *identity.Trail { return f.shownTrail }
 
 // Steps formats the steps of an explanation like the story of a record. Each one begins with a line feed.
 func Steps(steps []explain.Step) string {

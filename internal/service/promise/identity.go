@@ -27,6 +27,9 @@ func (f *Failure) Harm() Harm {
 // IsNewlyOdd reports whether the harm is OddLoss, and earlier releases called it SilentLoss.
 func (f *Failure) IsNewlyOdd() bool { return f.Harm() == OddLoss && !f.ofVaried }
 
+// InPipeline reports whether the failure is a loss among records that pass through several services, or a retry topic.
+func (f *Failure) InPipeline() bool { return f.id.InPipeline }
+
 // Observe adds signs to a failure.
 func (f *Failure) Observe(signs ...Sign) { f.Observed = xslices.Union(f.Observed, signs) }
 

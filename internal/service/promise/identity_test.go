@@ -75,6 +75,9 @@ func TestEachCauseHasItsSentenceAndShowsItsProof(t *testing.T) {
 				t.Errorf("seed %d: an event of the kind %s has no sentence", seed, e.Kind)
 			}
 		}
+		if blamed := ServiceOf(f.Explanation().Blamed); blamed != "" && blamed != f.Service {
+			t.Errorf("seed %d: the cause blames %s, and the entry %q:\n%s", seed, blamed, f.Service, f.Text())
+		}
 		shows := func(words string) bool { return strings.Contains(strings.Join(f.Brief(), "\n"), words) }
 		if strings.Contains(f.Reason, "was killed") && !shows("is killed") || strings.Contains(f.Reason, " exited") && !shows("exited") {
 			t.Errorf("seed %d: the cause names an end that the report does not show:\n%s", seed, f.Text())

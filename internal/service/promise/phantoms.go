@@ -62,7 +62,7 @@ func (b *Check) markerBefore(w *Witness, strays []Effect) (first *wiretap.Marker
 	fetched := w.Tap.Markers
 	markers := xslices.Keys(fetched, func(m wiretap.Marker) ledger.Position { return ledger.Position{In: m.Partition, Offset: m.Offset} })
 	for _, x := range strays {
-		i, _ := slices.BinarySearchFunc(fetched, x.At+1, func(m wiretap.Marker, at time.Duration) int { return cmp.Compare(m.At, at) })
+		i := xslices.CountBelow(fetched, x.At+1, func(m wiretap.Marker) time.Duration { return m.At })
 		if i == 0 || !b.Untimed && x.At > fetched[i-1].At+reaction+w.Pace.NextWrite() {
 			return nil
 		}

@@ -1,6 +1,7 @@
 package promise
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/internal/service/causes"
+	"trial/internal/service/identity"
 	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 )
@@ -39,13 +41,27 @@ func TestALossBehindAnOutboxBlamesTheLastServiceThatHadTheRecord(t *testing.T) {
 			s.fault("kill relay-1 for 1s", time.Second)
 		}
 		f := s.broken(AtLeastOnce)
-		if service, _ := f.Blames(); service != map[bool]string{true: "relay"}[isRead] || f.Mistake(nil).Service != "app" {
-			t.Errorf("the report blames %q, and the baseline has %q:\n%s", service, f.Mistake(nil).Service, f.Text())
+		if m := f.Mistake(nil); m.Service != map[bool]string{true: "relay"}[isRead] || slices.Contains(f.Observed, identity.Stored) == isRead || !f.InPipeline() {
+			t.Errorf("the entry has %+v and %v:\n%s", m, f.Observed, f.Text())
 		}
 		if isRead {
 			cites(t, f, causes.MarkedEarly, ledger.Statement, ledger.Statement, ledger.FaultInjected)
 		} else {
 			cites(t, f, "")
+		}
+	}
+}
+
+func TestALossBeforeTheOutboxIsInThePipelineToo(t *testing.T) {
+	for _, sender := range []string{"app-1", "relay-1"} {
+		s := newScene(t, "a", "b")
+		s.check.Machines = []string{"app-1", "relay-1"}
+		s.fetch("app-1", 0)
+		s.write(sender, 0)
+		s.fetch("app-1", 1)
+		s.commit("app-1", 2, 0)
+		if f := s.broken(AtLeastOnce); f.InPipeline() != (sender == "relay-1") {
+			t.Errorf("if %s sends the outputs, InPipeline is %t", sender, f.InPipeline())
 		}
 	}
 }

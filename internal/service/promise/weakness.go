@@ -125,7 +125,7 @@ func (w *Witness) BlameKafka(f *Failure) {
 func (f *Failure) TellWeakness() {
 	w := f.Weakness
 	f.Reason, f.Code, f.Advice, f.Service = w.Cause(), Code(w.Kind), Advice{Text: w.Helps()}, ""
-	f.Events, f.Doubts, f.why, f.blamed = slices.Clone(f.Events), nil, causes.Explanation{Waits: f.Loss == causes.StillWaiting}, nil
+	f.Events, f.Doubts, f.why = slices.Clone(f.Events), nil, causes.Explanation{Waits: f.Loss == causes.StillWaiting}
 	for i := range f.Events {
 		f.Events[i].Wrong = false
 	}

@@ -1,13 +1,13 @@
 package promise
 
 import (
-	"slices"
 	"time"
 
 	"trial/checks/history"
 	"trial/internal/service"
 	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
+	"trial/internal/xslices"
 )
 
 // hold is the time in which a machine owes the work on a record: from a delivery or a request to its release.
@@ -82,7 +82,7 @@ func (r *holdReader) readGroups() {
 	for e := range r.tap.History.Only(history.Delivered, history.Assigned, history.Revoked, history.Lost, history.CommitInvoked, history.CommitDone) {
 		at, k := time.Duration(e.At), heldPlace{r.tap.Machine(e), ledger.Position{In: r.tap.Partition(e)}}
 		held := open[k]
-		below, _ := slices.BinarySearchFunc(held, e.Offset, func(h *hold, offset int64) int { return int(min(max(h.Offset-offset, -1), 1)) })
+		below := xslices.CountBelow(held, e.Offset, func(h *hold) int64 { return h.Offset })
 		switch e.Kind {
 		case history.Delivered:
 			if c := r.carriers[ledger.Position{In: k.In, Offset: e.Offset}]; c != nil {

@@ -167,6 +167,6 @@ func (f *windowFinder) fileWrites(machine string, since time.Duration) []Printed
 		all = f.Wrote(machine)
 		f.files[machine] = all
 	}
-	i, _ := slices.BinarySearchFunc(all, since, func(w Printed, at time.Duration) int { return cmp.Compare(w.At, at) })
+	i := xslices.CountBelow(all, since, func(w Printed) time.Duration { return w.At })
 	return all[i:]
 }

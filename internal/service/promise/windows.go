@@ -234,7 +234,7 @@ func (f *windowFinder) add(w service.Window, h *hold) {
 		w.Service, w.Round, f.open[h.freed] = ServiceOf(h.machine), 1, true
 		f.found.Add(w)
 		lines := f.NewLines[h.machine]
-		i, _ := slices.BinarySearchFunc(lines, h.got, func(l Printed, at time.Duration) int { return cmp.Compare(l.At, at) })
+		i := xslices.CountBelow(lines, h.got, func(l Printed) time.Duration { return l.At })
 		if i < len(lines) && clock.Duration(lines[i].At) <= w.At {
 			w.Line, w.Edge = lines[i].Text, 0
 			f.found.Add(w)

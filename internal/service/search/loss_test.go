@@ -5,6 +5,7 @@ import (
 
 	"trial/internal/service/baseline"
 	"trial/internal/verdict"
+	"trial/internal/xslices"
 )
 
 // Earlier releases wrote the same entry for a loss, whether it was a failure or the warning of an advisory scenario.
@@ -21,8 +22,8 @@ func TestEachStoredBaselineAcceptsALossInAnAdvisoryScenario(t *testing.T) {
 		x := &script{habit: only(works), after: func(o *Outcome) {
 			if nameOf(o.Attempt) == "tombstone" {
 				o.Result, o.Key = Fail, "lost"
-				o.Mistake = baseline.Entry{Kind: e.Kind, Promise: e.Promise, Service: e.Service, Step: e.Step, Cause: e.Cause, Needs: e.Needs, At: e.At, Code: e.Code,
-					Observed: e.Observed, Harm: loss.Harm}
+				o.Mistake = baseline.Entry{Kind: e.Kind, Promise: e.Promise, Service: e.Service, Step: e.Step, Cause: e.Cause, Needs: e.Needs,
+					At: xslices.Filter(e.At, func(p baseline.Place) bool { return p.Role == "commit" }), Observed: e.Observed, Harm: loss.Harm}
 			}
 		}}
 		for want, list := range map[verdict.Verdict]baseline.List{verdict.Pass: stored, verdict.Fail: nil} {

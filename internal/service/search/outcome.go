@@ -33,21 +33,29 @@ type Outcome struct {
 	Faults  string        // as Executor.Parse reads them
 	Virtual time.Duration // its cost for shrinking
 	Met     Met
-	Killed  []string // the services that a kill has met at a step
+	Observed
 
 	// Unconfirmed says that a wait has ended early. In an interrupted run it says that a failure is neither confirmed nor refuted.
 	Unconfirmed bool
 	Inexact     bool // a spare has failed
 
-	// DependsOnTCP says that service.ShortTCPTimeouts may change the run.
-	DependsOnTCP bool
+	// Only a run that has passed has these.
+	Seen      *service.Map
+	Unchecked string // why it has checked no promise, or ""
+	Misplaced bool
+
+	Failure
+	Judgment
+}
+
+// Observed is what a run collects for the search, in a Go test and in simrun try. A child process or a cache passes it on as it is.
+type Observed struct {
+	Killed       []string // the services that a kill has met at a step
+	DependsOnTCP bool     // service.ShortTCPTimeouts may change the run
 
 	// Only a run that has passed has these.
-	Seen       *service.Map
 	Missed     string // why its situation has not occurred, or ""
 	AsPlanned  bool   // all faults of its last round have happened
-	Unchecked  string // why it has checked no promise, or ""
-	Misplaced  bool
 	Exits      []exits.Exit
 	Overdue    []exits.Stop
 	Standstill service.Standstill
@@ -56,9 +64,6 @@ type Outcome struct {
 	Handover   Handover
 	// Blind is the chance that a loss during its service.Watch would have been overwritten before any client read it.
 	Blind float64
-
-	Failure
-	Judgment
 }
 
 // Failure describes a failed run.

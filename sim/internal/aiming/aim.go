@@ -9,7 +9,7 @@ import (
 type Aim struct {
 	Key
 	Class Key // shared by the aims that nearly always have the same effect
-	Rank  int // 1 for those that find the most bugs; see aimer.cost
+	Rank  int // 1 for those that find the most bugs
 	// IsBasic marks the faults that even a one-seed test tries: a kill or pause while a service processes polled records, and
 	// a rebalance that moves partitions away from an instance and back.
 	IsBasic bool

@@ -53,7 +53,7 @@ type Steps struct {
 	Pairs     []uint64 // hashes of each fault's action with the step at which it hit an instance
 }
 
-// Trail is the part of a stepLog for one instance.
+// Trail is the part of the Steps for one instance.
 type Trail struct {
 	from, to          uint64
 	InPoll, afterPoll bool

@@ -39,7 +39,7 @@ var Slots = make(chan struct{}, runtime.GOMAXPROCS(0))
 type Processes struct {
 	*testrun.Test
 	exe      string
-	twin     bool      // see isTwin
+	twin     bool      // see IsTwin
 	Unbuilt  error     // why there is no twin, or nil
 	Dir      string    // for the folders of the runs
 	Deadline time.Time // of each run; zero without one

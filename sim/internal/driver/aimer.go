@@ -16,7 +16,7 @@ import (
 type aimer struct {
 	list      []*knownAim
 	index     map[[2]aiming.Key]*knownAim // by the key of an aim and, at a new step, the class of the fault before it
-	tries     map[aiming.Key]int          // by aim.class
+	tries     map[aiming.Key]int          // by Aim.Class
 	calmSteps map[uint64]bool             // those of a run without faults
 	random    *engine.Stream
 
@@ -39,7 +39,7 @@ type knownAim struct {
 func share(index int) int64 { return 2 + 10_000/int64(index+6)/int64(index+6) }
 
 // At most paidEvents of a seed count towards the budget for repeats, so large tests stay quick. After firstSeeds seeds, or the last
-// one of a shorter test, the untried faults with aim.isBasic run even without budget, up to mostBasic repeats in all.
+// one of a shorter test, the untried faults with Aim.IsBasic run even without budget, up to mostBasic repeats in all.
 const paidEvents, firstSeeds, mostBasic = manyEvents / 3, 20, 24
 
 // add takes the aims of a run that has passed. It replaces a base that has been tried, which varies the seed and the earlier faults.
@@ -81,7 +81,7 @@ func (e *aimer) addSeed(in Input, o *testrun.Outcome, share int64) {
 		e.index, e.tries, e.calmSteps = map[[2]aiming.Key]*knownAim{}, map[aiming.Key]int{}, map[uint64]bool{}
 		e.random = engine.NewStream(in.Plan.Seed, "simtest/aims")
 	}
-	hasDraws := in.hasDraws || len(o.Words) > 0
+	hasDraws := in.hasDraws || len(o.Drawn.Words) > 0
 	for _, k := range e.list {
 		if hasDraws { // rapid has drawn other values for the earlier runs
 			k.base = nil
@@ -171,7 +171,7 @@ func (x *Executor) AimAfter(passed *search.Outcome) (failed search.Attempt, ok b
 			in.RecordsSteps = false
 			return in.Planned(), true
 		}
-		if len(a.Plan.Faults)+len(o.Repaired.Exits)+len(o.Repaired.Outputs)+len(o.Met.Accepted) == 0 && !o.Skipped {
+		if len(a.Plan.Faults)+len(o.Exits)+len(o.Warnings)+len(o.Met.Accepted) == 0 && !o.Skipped {
 			x.passedWithoutFaults = true
 		}
 	}

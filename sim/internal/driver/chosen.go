@@ -31,7 +31,7 @@ func (x *Executor) chosen(seed uint64, choose func(service.Choices) faults.Sched
 				f.At, f.Request.Within = max(f.At, clock.Instant(testrun.FormingFor+time.Second)), momentWait
 			}
 		}
-		if x.Config.DrawServiceFaults(p); x.Config.Plan == nil { // see keepsDrawnFaults
+		if x.Config.DrawServiceFaults(p); x.Config.Plan == nil { // see KeepsDrawnFaults
 			p.Faults = append(p.Faults, added...)
 		}
 	})

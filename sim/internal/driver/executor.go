@@ -182,10 +182,7 @@ func (x *Executor) Run(ctx context.Context, a search.Attempt) *search.Outcome {
 			run = next
 		}
 	}
-	run.In.RecordsSteps = false
-	if len(run.Script.Repeated) == 0 { // the plan alone gives the same run
-		run.In.RepeatsFaults = false
-	}
+	run.In.simplify(&run.Outcome)
 	run.Finding = a.Counts && !a.Surveys && x.IsFinding(run.In.Attempt, &run.Outcome, func(control testrun.Attempt) testrun.Outcome {
 		control.Stop = stop
 		return x.once(x.testOfRuns(), control)
@@ -286,12 +283,13 @@ func (x *Executor) firstFiles(in Input) (files testrun.Artifacts) {
 func (x *Executor) Judged(a search.Attempt, run *Ran) *search.Outcome {
 	planned, key := len(run.In.Round)+len(run.In.Plan.Faults), run.Key()
 	o := &search.Outcome{Attempt: a, Result: search.Pass, Run: run, Rounds: min(planned+len(run.Struck()), 1), Faults: run.In.Shrunk(),
-		Virtual: time.Duration(run.Result.Virtual), Met: run.Met, Killed: run.Killed, Windows: x.windowsOf(a, run), Unchecked: run.WhyUnchecked(), Seen: &service.Map{},
-		Exits: run.Repaired.Exits, Overdue: run.Repaired.Overdue, Standstill: run.Repaired.Standstill, AsPlanned: planned == 0 || len(run.Struck()) > 0}
-	o.DependsOnTCP, o.Warnings = run.DependsOnTCP, run.Repaired.Outputs
+		Virtual: time.Duration(run.Result.Virtual), Met: run.Met, Observed: run.Observed, Unchecked: run.WhyUnchecked(), Seen: &service.Map{}}
+	if a.Own == nil { // the times of its kills count as those of its round; see inputFor
+		o.Windows.Longest = xslices.Map(o.Windows.Longest, func(w service.Window) service.Window { return w.Since(x.start) })
+	}
 	if s := run.Survey; s != nil && a.Situation != nil {
-		o.Seen.Services, o.Seen.Outlasted, o.Missed, o.AsPlanned, o.Misplaced = s.Services, s.Outlasted, s.Missed, !s.Deviates, len(s.Misplaced) > 0
-	} else if run.In.isCase || !o.AsPlanned {
+		o.Seen.Services, o.Seen.Outlasted, o.Misplaced = s.Services, s.Outlasted, len(s.Misplaced) > 0
+	} else if o.Missed, o.AsPlanned = "", planned == 0 || len(run.Struck()) > 0; run.In.isCase || !o.AsPlanned {
 		why := run.Missed()
 		if o.AsPlanned = why == ""; !o.AsPlanned {
 			o.Missed = why + "; correct it or delete it"
@@ -331,15 +329,6 @@ func (x *Executor) adoptPace(p service.Pace) {
 	})
 }
 
-// windowsOf returns the windows of a run, with kills whose times count as those of its attempt do; see inputFor.
-func (x *Executor) windowsOf(a search.Attempt, run *Ran) service.Windows {
-	all := run.Windows
-	if a.Own == nil {
-		all.Longest = xslices.Map(all.Longest, func(w service.Window) service.Window { return w.Since(x.start) })
-	}
-	return all
-}
-
 // withWindow gives a replay the window of its sudden kill. Only the run without that kill shows that the work went on after the
 // commit. The search does not get the window, because an accepted mistake would then cover more than its listed situations.
 func (x *Executor) withWindow(in Input) Input {
@@ -374,10 +363,10 @@ func (x *Executor) Overtime(_ context.Context, a search.Attempt, index int, stop
 	in := x.inputFor(a)
 	in.Spared = &testrun.SparedStop{Index: index, Idle: stop.Idle}
 	o := x.Repeat(in.Attempt, "")
-	if o.Repaired.Hanging != nil && o.Starts > 1 && x.procs.Deterministic() {
-		x.blameVariablesForStop(in.Attempt, stop, o.Repaired.Hanging)
+	if o.Hanging != nil && o.Starts > 1 && x.procs.Deterministic() {
+		x.blameVariablesForStop(in.Attempt, stop, o.Hanging)
 	}
-	return o.Repaired.Hanging
+	return o.Hanging
 }
 
 // feedInputs returns the variations of a feed. The test owns its keys and values, so only timestamps vary. Go tests do not shrink

@@ -19,7 +19,7 @@ import (
 type ignoredInput struct {
 	mu      sync.Mutex // the search may generate plans on several goroutines
 	notes   []string
-	written []string          // the faults from Config.Plan or SIM_PLAN, see faultKey
+	written []string          // the faults from Config.Plan or SIM_PLAN, see FaultKey
 	fired   []string          // those that fired in some run
 	why     map[string]string // why a fault didn't fire in its latest run
 }

@@ -22,7 +22,7 @@ type Input struct {
 	replay    string // the environment variables that select it; "" for those that list its faults
 	final     bool   // it is neither shrunk nor stored again
 	stored    string // its file in testdata, if it has one
-	isVariant bool   // of that file; see aimAgain
+	isVariant bool   // of that file; see AimAgain
 	err       error
 	want      string // the key of a failure that ends the run at once
 	twice     bool   // it has all rules, and is repeated although it has passed
@@ -33,7 +33,7 @@ type Input struct {
 
 	aimsAtMargin bool // although it doesn't run twice; see aimed
 
-	// Only for the random faults of a seed; see aims.go.
+	// Only for the random faults of a seed; see package aiming.
 	isSeed, hasRepeats bool
 	index              int
 	isLast             bool // of the default seeds
@@ -59,6 +59,11 @@ func (r *Runner) asSeed(in Input, i int) Input {
 	in.isSeed, in.index, in.hasRepeats = true, i, in.err == nil && r.mayAim(in.Attempt)
 	in.RecordsSteps = in.hasRepeats && len(in.Plan.Faults) > 0 && (i < firstSeeds || i%8 == 0 || gotest.IsFuzzWorker())
 	return in
+}
+
+// simplify leaves out what a repetition of a run doesn't need.
+func (in *Input) simplify(o *testrun.Outcome) {
+	in.RecordsSteps, in.RepeatsFaults = false, in.RepeatsFaults && len(o.Script.Repeated) > 0
 }
 
 // withRound returns the input of a seed with a round in place of its faults.

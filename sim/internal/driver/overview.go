@@ -40,7 +40,7 @@ func (r *Runner) showRun(in Input, o *testrun.Outcome, state overview.State) {
 	if !gotest.KeepsArtifacts() {
 		return
 	}
-	x := overview.Run{Name: cmp.Or(in.name, coverage.WithoutFaults), State: state, Faults: overview.StepsOf(o.Struck()), Exits: xslices.Count(o.Repaired.Exits, exits.Exit.Counts), Standstill: o.Stood}
+	x := overview.Run{Name: cmp.Or(in.name, coverage.WithoutFaults), State: state, Faults: overview.StepsOf(o.Struck()), Exits: xslices.Count(o.Exits, exits.Exit.Counts), Standstill: o.Stood}
 	x.Command = r.replayLine(in)
 	for _, c := range o.Claims {
 		x.Checked = max(x.Checked, c.Records.Checked)

@@ -133,10 +133,10 @@ func Case(x *testrun.Test) (property.Outcome, error) {
 	default:
 		o = call.try(t, in)
 	}
-	if o.Skipped && !o.Discarded && !r.Config.Live { // by the testing.T, which means the whole test
+	if o.Skipped && !o.Drawn.Skipped && !r.Config.Live { // by the testing.T, which means the whole test
 		t.Skip(strings.Join(o.Output, "\n"))
 	}
-	out := property.Outcome{Ran: true, Draws: o.Draws, Output: escape.Text(strings.TrimSpace(o.DrawLog + strings.Join(o.Output, "\n")))}
+	out := property.Outcome{Ran: true, Draws: o.Drawn.Draws, Output: escape.Text(strings.TrimSpace(o.Drawn.Output + strings.Join(o.Output, "\n")))}
 	out.Exact = property.Exact{Seed: call.latest.Plan.Seed, Faults: call.latest.Shrunk()}
 	if f := call.failure; f != nil && o.Key() == f.was.Key() {
 		out.Failed = true
@@ -178,7 +178,7 @@ func (call *caseCall) try(t *testing.T, in Input) testrun.Outcome {
 	if x.choices == 1 && in.final && x.failure == nil {
 		x.warnIfMissed(x.told)
 	}
-	call.hasDraws = call.hasDraws || x.Case.HasDraws || len(x.told.Words) > 0
+	call.hasDraws = call.hasDraws || x.Case.HasDraws || len(x.told.Drawn.Words) > 0
 	switch f := x.failure; {
 	case f != nil:
 		t.ArtifactDir() // its own cleanup must come later
@@ -213,7 +213,7 @@ func (call *caseCall) again() testrun.Outcome {
 	c, f := call.Case, call.failure
 	if f == nil { // the property has failed outside this call
 		return call.once(c.Test, call.latest)
-	} else if f.was.EndsTest() || c.Ahead == nil && !c.Test.Failed() || !c.HasDraws && len(f.was.Words) == 0 {
+	} else if f.was.EndsTest() || c.Ahead == nil && !c.Test.Failed() || !c.HasDraws && len(f.was.Drawn.Words) == 0 {
 		return *f.small
 	} else if c.Test.Failed() && call.repeats() { // rapid shows its smallest case
 		f.small = call.rerunForReport(c.Test, f.in, new(call.runForReport(c.Test, f.in)), f.small)
@@ -221,7 +221,7 @@ func (call *caseCall) again() testrun.Outcome {
 	}
 	mayRecall := call.repeats()
 	for _, o := range call.known[c.Before] {
-		if mayRecall && len(c.Ahead()) >= len(o.Words) && slices.Equal(c.Ahead()[:len(o.Words)], o.Words) {
+		if mayRecall && len(c.Ahead()) >= len(o.Drawn.Words) && slices.Equal(c.Ahead()[:len(o.Drawn.Words)], o.Drawn.Words) {
 			return o
 		}
 	}
@@ -232,7 +232,7 @@ func (call *caseCall) again() testrun.Outcome {
 	} else {
 		o = call.once(c.Test, a)
 	}
-	if mayRecall && o.Draws != nil && !o.Skipped {
+	if mayRecall && o.Drawn.Draws != nil && !o.Skipped {
 		call.known[c.Before] = append(call.known[c.Before], o)
 	}
 	call.progress.tell(call.Name, "rapid is shrinking the draws")
@@ -242,7 +242,7 @@ func (call *caseCall) again() testrun.Outcome {
 // onlyOnce is for a case without time or means for a second run.
 func (r *Runner) onlyOnce(a testrun.Attempt) property.Outcome {
 	o := r.once(r.Case.Test, a)
-	out := property.Outcome{Ran: r.Case.Begin != nil, Draws: o.Draws, Panic: o.Panicked, Failed: o.Key() != ""}
+	out := property.Outcome{Ran: r.Case.Begin != nil, Draws: o.Drawn.Draws, Panic: o.Panicked, Failed: o.Key() != ""}
 	if out.Empty = o.Skipped || !out.Failed && o.LacksRecords(); out.Failed {
 		out.Text = escape.Text(r.Describe(a, &o, &o, Shrinking{}))
 	} else if !o.Skipped {

@@ -24,7 +24,7 @@ func (r *Runner) needsAllRules(o *testrun.Outcome) bool {
 	if !o.Screened {
 		return false
 	}
-	warns := len(o.Repaired.Exits)+len(o.Repaired.Outputs)+len(o.Weaknesses)+len(o.Met.Accepted)+o.CutShort > 0
+	warns := len(o.Exits)+len(o.Warnings)+len(o.Weaknesses)+len(o.Met.Accepted)+o.CutShort > 0
 	if r.Screening.runs.Add(1); o.Key() == "" && !warns && !o.Durability.Lost || o.EndsTest() {
 		return false
 	}

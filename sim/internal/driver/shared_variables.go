@@ -77,7 +77,7 @@ func (r *Runner) sharedText(restored []string, stack []usercode.Frame) string {
 func (r *Runner) blameVariablesForStop(a testrun.Attempt, stop exits.Stop, w *exits.Warning) {
 	a.Spared = nil
 	isOverdue := func(o testrun.Outcome) bool {
-		return slices.ContainsFunc(o.Repaired.Overdue, func(s exits.Stop) bool { return s.Machine == stop.Machine })
+		return slices.ContainsFunc(o.Overdue, func(s exits.Stop) bool { return s.Machine == stop.Machine })
 	}
 	for _, apart := range []time.Duration{0, sharedmem.StartsApart} {
 		a.Probe = &sharedmem.Order{Fresh: []memory.Origin{memory.Own}, Apart: apart}

@@ -62,7 +62,7 @@ var unlimited = search.Cost{Runs: math.MaxInt, Virtual: math.MaxInt64}
 func (x *Executor) shrinkFrom(found *search.Outcome, start testrun.Attempt) (testrun.Attempt, Shrinking) {
 	run := RanOf(found)
 	s := &shrinker{r: x.Runner, found: found, own: run.Script.Count, best: start, repeated: map[string][]string{}}
-	if len(run.Words) > 0 { // rapid removes those with the draws that have chosen them
+	if len(run.Drawn.Words) > 0 { // rapid removes those with the draws that have chosen them
 		s.own = 0
 	}
 	var how Shrinking

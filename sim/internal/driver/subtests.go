@@ -143,7 +143,7 @@ func (x *Executor) tellPass(judged *search.Outcome) {
 	}
 	x.Passed(t, in.Attempt, o)
 	x.showRun(in, o, state)
-	x.repairs.add(in.name, o.Repaired)
+	x.repairs.add(in.name, &o.Seen)
 	x.hasServices = x.hasServices || o.Services > 0
 	if judged.Misplaced && !x.misplaced {
 		x.misplaced = true
@@ -175,9 +175,8 @@ func (x *Executor) failed(judged *search.Outcome) {
 	isStorable := x.isStorable(in, o)
 	defer x.announce(t, &in, o)()
 	small, how := x.shrinkFirst(&in, judged, func(a testrun.Attempt) testrun.Outcome { return x.runForReport(t, Input{Attempt: a}) })
-	if small = x.rerunForReport(t, in, small, o); len(small.Script.Repeated) == 0 { // the plan alone gives the same run
-		in.RepeatsFaults = false
-	}
+	small = x.rerunForReport(t, in, small, o)
+	in.simplify(small)
 	if isInterrupted := how.Runs < 0 || how.Runs > 0 && small == o; isStorable && !(isInterrupted && in.stored != "") {
 		in.stored = x.store(t, in.Attempt, small)
 	}

@@ -31,7 +31,7 @@ type Totals struct {
 	hasTargets bool // for the faults of services
 	hasServers bool // a run has used a real server
 	weakAcks   bool
-	Unshared   []string       // seen.SkippedShares of the first run that has any
+	Unshared   []string       // Seen.SkippedShares of the first run that has any
 	Incomplete []string       // runs that Go's own runtime could not complete, each with the reason
 	Skipped    int            // runs
 	facts      verdict.Facts  // beside those of the search
@@ -49,7 +49,7 @@ type Totals struct {
 	Ignored    ignoredInput
 	Durability DurabilityTotals
 	progress   shrinkProgress
-	tiny       []string // seen.TinyDurations of all runs
+	tiny       []string // Seen.TinyDurations of all runs
 	toldTiny   bool     // a report has named them
 }
 
@@ -133,7 +133,7 @@ type repairTotals struct {
 	longest service.LongestStandstill
 }
 
-func (x *repairTotals) add(run string, own testrun.Repaired) {
+func (x *repairTotals) add(run string, own *testrun.Seen) {
 	x.exits.Add(run, own.Exits)
 	x.longest.Add(run, own.Standstill)
 	x.overdue += len(own.Overdue)

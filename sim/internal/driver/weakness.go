@@ -47,7 +47,7 @@ func (x *Executor) tellFinding(t testing.TB, judged *search.Outcome) {
 	x.skip = x.warnOfFailed(t, in, o, x.warningOfFinding(in, o))
 }
 
-// warningOfFinding returns the warning for a run for which isFinding holds.
+// warningOfFinding returns the warning for a run for which IsFinding holds.
 func (r *Runner) warningOfFinding(in Input, o *testrun.Outcome) report.Warning {
 	kind := string(o.Briefs[o.Fails[0].Text].Weakness.Kind)
 	return r.warningOf(in, o, report.Cause{Code: kind, Known: kind}, identity.NoHarmShown)

@@ -5,7 +5,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"reflect"
 	"runtime"
 	"testing"
 
@@ -32,14 +31,13 @@ func PrepareFuzzer(f *testing.F) (startsWorkers bool) {
 // HideFuzzCallers makes go test locate the reports of a fuzz input at the user's call of Fuzz. Package testing calls a fuzz
 // function through package reflect, and t.Helper can't mark those frames. The caller must have called t.Helper.
 func HideFuzzCallers(t *testing.T) {
-	field := reflect.ValueOf(t).Elem().FieldByName("helperPCs")
-	if !field.IsValid() || field.Type() != reflect.TypeFor[map[uintptr]struct{}]() {
+	helpers := Field[map[uintptr]struct{}](t, "helperPCs")
+	if helpers == nil {
 		return
 	}
-	helpers := *(*map[uintptr]struct{})(field.Addr().UnsafePointer())
 	var callers [16]uintptr
 	for _, pc := range callers[:runtime.Callers(2, callers[:])] {
-		helpers[pc] = struct{}{}
+		(*helpers)[pc] = struct{}{}
 	}
 }
 

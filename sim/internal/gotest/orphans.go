@@ -71,18 +71,25 @@ func (s Store) topLevel() string {
 	return name[:strings.IndexAny(name+"+", "+.")]
 }
 
+// TestSources returns the texts of the _test.go files in a folder, or nil if it can't read them all.
+func TestSources(dir string) (texts [][]byte) {
+	names, _ := fs.Glob(os.DirFS(dir), "*_test.go") // the pattern is valid
+	for _, name := range names {
+		text, err := os.ReadFile(filepath.Join(dir, name))
+		if err != nil {
+			return nil
+		}
+		texts = append(texts, text)
+	}
+	return texts
+}
+
 var testFunction = regexp.MustCompile(`(?m)^func ((?:Test|Fuzz)[\pL\pN_]*)\(`)
 
 // testsInSource returns the stores of the package's top-level tests, whatever their build tags are. It returns nil if it can't tell,
 // as for a binary that runs without its sources.
 var testsInSource = sync.OnceValue(func() (all []Store) {
-	dir := os.DirFS(FirstDir)
-	sources, _ := fs.Glob(dir, "*_test.go") // the pattern is valid
-	for _, name := range sources {
-		text, err := fs.ReadFile(dir, name)
-		if err != nil {
-			return nil
-		}
+	for _, text := range TestSources(FirstDir) {
 		for _, m := range testFunction.FindAllStringSubmatch(string(text), -1) {
 			all = append(all, StoreOf(m[1], 1))
 		}
@@ -111,7 +118,7 @@ func topLevel(t testing.TB) testing.TB {
 	if !ok || !strings.HasPrefix(t.Name(), "Test") || !strings.Contains(t.Name(), "/") {
 		return t
 	}
-	parent := reflect.ValueOf(sub).Elem().FieldByName("parent") // it points to the first field of a T
+	parent := Private(sub, "parent") // it points to the first field of a T
 	if parent.Kind() != reflect.Pointer || parent.Type().Elem() != reflect.TypeFor[testing.T]().Field(0).Type {
 		return t
 	}

@@ -32,7 +32,7 @@ type Probe struct {
 	mains     []unsafe.Pointer // the closures of the services
 	nextStart time.Duration
 	nextStop  time.Duration
-	mu        sync.Mutex // for survivor.Reached
+	mu        sync.Mutex // for Survivor.Reached
 }
 
 // NewProbe returns nil for a run without an order.
@@ -127,7 +127,7 @@ const stopsApart = 3 * time.Second
 // Reset orders a control run that resets the package variables whenever a process ends.
 type Reset struct {
 	Only   string   // the one variable to reset, or "" for all
-	OfTest []string // see testVariables
+	OfTest []string // see usercode.Code.TestVariables
 }
 
 // Erasure orders a control run that erases records where they have survived. Its survivors are those of one process.

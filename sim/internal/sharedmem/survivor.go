@@ -24,7 +24,7 @@ type Survivor struct {
 	// A run with an erasure adds the memory that still had the record, and whether it has got its effect.
 	Left    []memory.Holder
 	Reached bool
-	Needs   *memory.Holder // see trySuspects
+	Needs   *memory.Holder // without which it got no effect in a control run
 }
 
 func (s Survivor) isIn(text string) bool {
@@ -66,3 +66,11 @@ func (s Survivor) Erased() []memory.Holder {
 
 // IsLost reports whether erasing the record has cost it its effect.
 func (s Survivor) IsLost() bool { return !s.Reached && len(s.Erased()) > 0 }
+
+// Findings are the signs of shared memory in a run.
+type Findings struct {
+	Survivors, Examined []Survivor // the latter are those of its probe
+	Ended               string     // the first machine of a service whose process has ended
+	Redelivered         bool       // a record has come again after such an end, without a second effect
+	Shared              string     // see Obstacle
+}

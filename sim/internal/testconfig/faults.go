@@ -9,7 +9,7 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// Faults is a simtest.Faults. Its other values are service.AllFaults and the kinds for which sparesBrokers holds.
+// Faults is a simtest.Faults. Its other values are service.AllFaults and the kinds for which SparesBrokers holds.
 type Faults string
 
 // The values.

@@ -50,7 +50,7 @@ func MayBeInstance(name string) bool {
 }
 
 // Validate is Plan.Validate, after it has turned the nodes that the plan doesn't know into instances. Only a run shows whether the
-// test has them; see absentInstance.
+// test has them.
 func Validate(p *plan.Plan) error {
 	for {
 		err := p.Validate()

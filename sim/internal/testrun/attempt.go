@@ -147,7 +147,7 @@ func (a Attempt) Variables() string {
 	return gotest.ShrunkVariables(a.Plan.Seed, a.Shrunk())
 }
 
-// FormingFor is how long the cluster can form before faults start. formingLimit is the
+// FormingFor is how long the cluster can form before faults start. FormingLimit is the
 // limit until every topic is created and has leaders.
 const (
 	FormingFor   = 2500 * time.Millisecond

@@ -50,7 +50,7 @@ const MisuseKey = "misuse "
 // FailedT begins the key of a failure that was reported with a testing.T. Its position follows, if that is known.
 const FailedT = "testing.T"
 
-// The keys of runs that real time has ended. The position of a goroutine can follow frozenKey.
+// The keys of runs that real time has ended. The position of a goroutine can follow FrozenKey.
 const (
 	FrozenKey = "frozen"
 	TimedOut  = "timeout"
@@ -87,7 +87,7 @@ func KeyWith(w *promise.Weakness, key string) string {
 
 func isKafkas(f Failure) bool { return strings.HasPrefix(f.Key, weaknessKey) }
 
-// TooLong is the message of tooSlow.
+// TooLong is the failure with the key TimedOut.
 const TooLong = "go test's -timeout interrupted this run: raise -timeout, or run fewer seeds"
 
 // Why a run can't be simulated.

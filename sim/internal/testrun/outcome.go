@@ -19,6 +19,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/aiming"
+	"trial/sim/internal/property"
 	"trial/sim/internal/sharedmem"
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/usercode"
@@ -35,11 +36,11 @@ type Outcome struct {
 	Files         Artifacts // that a child process has written
 	Finding       bool      // Kafka is to blame for the failure, and no design avoids it
 
-	Story         string         // what led to the failure, if artifacts.Story asks for it
+	Story         string         // what led to the failure, if Artifacts.Story asks for it
 	faultsInStory promise.Faults // those that story shows
 	Leading       explain.Story  // the events of story, if that is about the first failure
 
-	Aims  []aiming.Aim // with options.RecordsSteps
+	Aims  []aiming.Aim // with Options.RecordsSteps
 	Pairs []uint64     // of faults and the steps that they hit, as coverage for the fuzzer
 
 	Panicked any                // the value, if the function has panicked in this process
@@ -49,70 +50,60 @@ type Outcome struct {
 
 // Seen is what a complete run tells its verdict and the search. A child process writes it as JSON.
 type Seen struct {
-	Skipped bool     // the function called SkipNow of its testing.T
-	Written int64    // records in the logs of the brokers
-	Stack   []string // of a panic
-	Ends    []string // of processes of services that no fault caused, and differences from real crashes
-	Survey  *Survey  // of a run that passes, with Config.Situations
+	search.Observed
+	sharedmem.Findings
 
+	// How the run has ended.
+	Complete             bool            // the function has returned nil, so all its checks have run
+	Skipped              bool            // the function called SkipNow of its testing.T
+	Drawn                property.Ending // what the function has done with rapid
+	Returned             uint64          // see run.Result.HashAtFinish
+	Written              int64           // records in the logs of the brokers
 	Screened, BreaksRule bool
-	Returned             uint64 // see run.Result.HashAtFinish
+	CutShort             int            // the calls before a hasty run has left out that wait, or 0
+	WaitedInVain         bool           // a check has failed after sequence.LastWait
+	Hanging              *exits.Warning // the result of a run with Options.Spared
 
-	Claims   []Claim
-	Complete bool // the function has returned nil, so all its checks have run
-	Services int
-	Machines int // that the faults of services can hit
-	// Broken is the promise that the first failure has broken, or "".
-	Broken     string
-	Mistakes   map[string][]baseline.Entry // by the keys of their failures
-	Briefs     map[string]Brief            // by the texts of their failures
-	LossCodes  []string                    // of the failure with losslessKey
-	Met        search.Met
-	Killed     []string // see search.Outcome
-	Windows    service.Windows
-	Shared     string // see sharedMemory
-	Silent     bool   // no service has sent a request to a broker
-	LostWrites []LostWrites
+	// Its failures.
+	Mistakes  map[string][]baseline.Entry // by the keys of their failures
+	Briefs    map[string]Brief            // by the texts of their failures
+	LossCodes []string                    // of the failure with LosslessKey
+	Met       search.Met
+	Stack     []string // of a panic
+	Ends      []string // of processes of services that no fault caused, and differences from real crashes
+
+	// The first failure.
+	Broken      string          // the guarantee that it has violated, or ""
+	BrokenClaim string          // the name of its claim
+	Told        *overview.Story // for the HTML report
+	StandsStill bool            // it is work that has ceased, or a wait that has timed out
+	FirstLoss   promise.FirstLoss
+
+	// What it has checked, and what it could not.
+	Claims     []Claim
 	Gaps       []verdict.Shortfall
-	Repaired   Repaired
+	Unchecked  bool              // Kafka guarantees nothing under the faults of this run
+	Uninjected []string          // faults of the function that had no effect
+	Unfired    map[string]string // why faults of the plan had no effect, by FaultKey
 	Compared   compared
 	Durability Durability
-
-	// See property.Ending.
-	Draws     []byte
-	Words     []uint64
-	DrawLog   string
-	Discarded bool
-
-	SettingNotes []string          // for configs that the function or Config.Groups has set
-	Unfired      map[string]string // why faults of the plan had no effect, by faultKey
-
-	Survivors, Examined []sharedmem.Survivor // the latter are those of its probe
-	Ended               string               // the first machine of a Service whose process has ended
-	Redelivered         bool                 // a record has come again after such an end, without a second effect
-	StandsStill         bool                 // the first failure is work that has ceased, or a wait that has timed out
-
-	FirstLoss    promise.FirstLoss // of the first failure
-	WaitedInVain bool              // a check has failed after sequence.LastWait
-	CutShort     int               // the calls before a hasty run has left out that wait, or 0
-
 	Weaknesses []weakness.Kind // that have taken effect, and may affect clients
 
-	DependsOnTCP bool // see search.Outcome
-
-	SkippedShares []string // see promise.Witness.SkippedShares
-
+	// Its services, from which the search derives further runs.
+	Services   int
+	Machines   int      // that the faults of services can hit
 	Instances  []string // that "service K" can mean
 	Clients    []string // those, and the other nodes that a fault can name
-	Uninjected []string // faults of the function that had no effect
-	Unchecked  bool     // Kafka guarantees nothing under the faults of this run
+	Silent     bool     // no service has sent a request to a broker
+	Survey     *Survey  // of a run that passes, with Config.Situations
+	LostWrites []LostWrites
 
-	TinyDurations []string // of its clients; see tinyDurations
-
-	// For the page: the story of the first broken promise, the name of its claim, and the longest standstill.
-	Told        *overview.Story
-	BrokenClaim string
-	Stood       time.Duration
+	// Remarks for the report.
+	Notes         []verdict.Note // about outputs
+	SettingNotes  []string       // for configs that the function or Config.Groups has set
+	SkippedShares []string       // see promise.Witness.SkippedShares
+	TinyDurations []string       // of its clients; see testconfig.TinyDurations
+	Stood         time.Duration  // the longest consumer stall, for the HTML report
 }
 
 // Survey is what a run tells the search of situations.
@@ -120,23 +111,11 @@ type Survey struct {
 	Services  []service.Service
 	Events    []faults.Action // that the load allows
 	Timed     bool            // a check has a deadline
-	Deviates  bool            // see rounds.Injector.Deviation
 	Healthy   time.Duration   // a time at which the services work, and most of the load is still to come
 	FirstRead time.Duration   // just before a service got its first record
-	Missed    string          // see rounds.Injector.Missed
 	Outlasted bool            // see rounds.Injector.Outlasted
 	Misplaced []string        // see promise.Witness.Misplaced
 	Pace      service.Pace
-}
-
-// Repaired is what a restart, a kill or the end of a fault has repaired in one run.
-type Repaired struct {
-	Exits      []exits.Exit
-	Overdue    []exits.Stop
-	Standstill service.Standstill
-	Outputs    []exits.Warning // see noteOutputs
-	Notes      []verdict.Note  // about outputs
-	Hanging    *exits.Warning  // the result of a run with a sparedStop
 }
 
 // Durability is what a run shows about the safety of its acknowledged records.
@@ -150,7 +129,7 @@ type Durability struct {
 // compared is what a run tells the runner about its outputs.
 type compared struct {
 	Needs     int       // references that it has asked for
-	Reference Reference // with references.Makes
+	Reference Reference // with References.Makes
 }
 
 // LostWrites is a situation of service.Service.LostWrites, with the times of one run.

@@ -28,8 +28,8 @@ const (
 	paceKey      = "pace"           // how long a record waits for its effect without faults: pace 2m0s
 	outputsKey   = "outputs"        // only old files have it: outputs picks
 	orderLine    = "order arrival"  // goroutines run in the order in which they became ready
-	restartsLine = "restarts quick" // see attempt.quickRestarts
-	RepeatLine   = "faults repeat"  // see attempt.repeatsFaults
+	restartsLine = "restarts quick" // see Attempt.QuickRestarts
+	RepeatLine   = "faults repeat"  // see Attempt.RepeatsFaults
 )
 
 // Text formats the attempt as a plan file, with the failure report as comments at the

@@ -28,7 +28,7 @@ type script struct {
 
 	Sizes []Size // chosen so far
 
-	Unbuilt *goprogram.Request // see noteBuild
+	Unbuilt *goprogram.Request // see NoteBuild
 }
 
 // methodCall is a call of the function or of a service, for the comparison of two runs.

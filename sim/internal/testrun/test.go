@@ -22,7 +22,7 @@ type Test struct {
 	Config   testconfig.Config
 	Function Function
 	Case     *property.Case // nil unless rapid has chosen the run
-	TB       testing.TB     // whose methods the function may call; see reportTo. It may be nil
+	TB       testing.TB     // whose methods the function may call; see ReportTo. It may be nil
 }
 
 // Function is the user's test function. Package simtest has one implementation for Run, and one for Live.

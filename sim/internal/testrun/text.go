@@ -100,7 +100,7 @@ func (o *Outcome) CodeLine() string {
 	return "codes:  " + strings.Join(codes, ", ") + " (set Config.WantCode to expect this failure)\n"
 }
 
-// Faults counts and lists the faults of a failure. used is shrinking.runs.
+// Faults counts and lists the faults of a failure. used counts the runs of shrinking, or is -1 without it.
 func (o *Outcome) Faults(before, used int) string { return o.FaultsExcept(before, used, nil) }
 
 // FaultsExcept is faults, but does not list those that are shown already.

@@ -36,9 +36,7 @@ func (c Code) WithoutLines(text string) string {
 // TestVariables returns the names of the package variables that the _test.go files declare. Without the source there are none.
 func (c Code) TestVariables() (names []string) {
 	for _, dir := range xslices.Union(c.Dirs) {
-		files, _ := filepath.Glob(filepath.Join(dir, "*_test.go"))
-		for _, name := range files {
-			source, _ := os.ReadFile(name)
+		for _, source := range gotest.TestSources(dir) {
 			names = append(names, packageVariables(source)...)
 		}
 	}

@@ -174,7 +174,7 @@ func (c *live) reviewOutage(b *promise.Check) {
 func (c *live) noteStandstill(s service.Standstill) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if known := &c.seen.Repaired.Standstill; known.Warning == "" {
+	if known := &c.seen.Standstill; known.Warning == "" {
 		s.Longest = max(s.Longest, known.Longest)
 		*known = s
 	}

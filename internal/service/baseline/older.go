@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"trial/internal/phrase"
 	"trial/internal/service"
 	"trial/internal/service/exits"
 	"trial/internal/service/identity"
@@ -24,6 +25,12 @@ func (e Entry) CoversOnlyByAge(seen Entry) bool {
 	return e.predates(seen) && e.Covers(seen) && !e.Covers(old)
 }
 
+// mayBlameOther reports whether an accepted entry may name another service than the one whose bug it was recorded for. Only a run shows
+// that a test has a pipeline.
+func (e Entry) mayBlameOther(seen Entry) bool {
+	return e.Accepted != "" && seen.Pipeline && e.Version < service.PipelinesTraced
+}
+
 // OldBaseline is the code of the notes about an old entry that may hide a new bug.
 const OldBaseline = "old-baseline"
 
@@ -33,6 +40,19 @@ const howToRefresh = "remove the entry, rerun with --keep-going (Config.KeepGoin
 func RefreshNote() verdict.Note {
 	return verdict.Notef(OldBaseline, "an accepted bug also occurs in scenarios that are newer than its entry in %s; it stays accepted there, "+
 		"but may hide a new bug; to refresh the file, %s", FileName, howToRefresh)
+}
+
+// Notes returns a note if entries keep the wider rules of a release that wrote no version.
+func (l List) Notes() []verdict.Note {
+	n := xslices.Count(l.Accepted(), func(e Entry) bool {
+		isWide := !e.IsExact() || e.isEarly() && e.Known == "" && !e.isLimited() || e.Kind == identity.WrongResult && e.Version == 0
+		return isWide && !e.FailsNoRun() && !e.isOfBroker()
+	})
+	if n == 0 {
+		return nil
+	}
+	return []verdict.Note{verdict.Notef(OldBaseline, "%s accepts %s without a situations:, under: or observed: list, which may hide new bugs; to tighten that, %s",
+		FileName, phrase.Count(n, "failure"), howToRefresh)}
 }
 
 // guessedVersion is 2 for an entry with something that version 1 never wrote. Other entries of the two versions look alike.
@@ -65,8 +85,9 @@ var (
 	}
 )
 
-// migrated converts an entry without a version, which has a cause and a step in place of signs. The file does not change.
-func (e Entry) migrated() Entry {
+// converted returns an entry in the terms that runs have. One without a version has a cause and a step in place of signs, and may have
+// files in place of lines. The file does not change.
+func (e Entry) converted() Entry {
 	if e.Version > 0 || e.FailsNoRun() || e.isOfBroker() {
 		return e
 	}
@@ -82,7 +103,25 @@ func (e Entry) migrated() Entry {
 	}
 	e.Observed, e.ProvesLine = xslices.Union(e.Observed, signs), e.Cause != "" && !e.isLimited()
 	e.AnyPlace = !e.IsExact() || e.Kind == identity.Lost && e.Cause != "" && !isListed
+	if e.Accepted != "" && !e.IsExact() && len(e.Code) > 0 {
+		e.At, e.AnyPlace = wholeFiles(e.Code), false
+	}
 	return e
+}
+
+// wholeFiles returns the places for the files of some roles. Runs with one bug show different roles, so the others may be in any of them.
+func wholeFiles(byRole map[string][]string) (at []Place) {
+	all := xslices.Union(xslices.Map(roles, func(role string) []string { return byRole[role] })...)
+	for _, role := range append([]string{unusualRole}, roles...) {
+		files := byRole[role]
+		if len(files) == 0 {
+			files = all
+		}
+		for _, file := range files {
+			at = append(at, Place{Role: role, File: file, WholeFile: true})
+		}
+	}
+	return at
 }
 
 // possibleSigns returns those of a failure without a cause at the step of the entry.

@@ -2,8 +2,10 @@ package baseline
 
 import (
 	"path/filepath"
+	"strings"
 	"testing"
 
+	"trial/internal/service"
 	"trial/internal/service/identity"
 )
 
@@ -64,12 +66,36 @@ func TestEachStoredFileAcceptsItsBugAndNoOther(t *testing.T) {
 				seen.Observed = consumed
 			}
 			old.Version = 0
-			for _, entry := range []Entry{e.migrated(), loaded(old)} {
+			for _, entry := range []Entry{e.converted(), loaded(old)} {
 				reset, repeated := seen, seen
 				reset.Observed, repeated.Kind = []identity.Sign{identity.Reset}, identity.Repeated
 				if !entry.Covers(seen) || entry.Covers(reset) || entry.Covers(repeated) {
 					t.Errorf("%s as version %d: it covers its bug: %t, a reset: %t", file, entry.Version, entry.Covers(seen), entry.Covers(reset))
 				}
+			}
+		}
+	}
+}
+
+func TestAnOlderEntryAcceptsNoLossInAPipelineUntilItIsRecordedAgain(t *testing.T) {
+	for _, version := range []int{0, service.PipelinesTraced - 1} {
+		for _, blamed := range []string{"app", "relay"} {
+			file, old, seen := filepath.Join(t.TempDir(), FileName), observed("failed"), observed("failed")
+			old.Version, seen.Service, seen.Pipeline = version, blamed, true
+			add := func(e Entry) List {
+				unwritten := Add(file, e)
+				list, err := Read(file)
+				if unwritten != nil || err != nil {
+					t.Fatal(unwritten, err)
+				}
+				return list
+			}
+			list := add(old)
+			if len(list.Accepting(observed("failed"))) != 1 || len(list.Accepting(seen)) != 0 || !strings.Contains(list.WhyNew(seen), "accepts nothing") {
+				t.Errorf("version %d, %s: it must accept only outside a pipeline, and say so: %q", version, blamed, list.WhyNew(seen))
+			}
+			if list = add(seen); len(list.Accepting(seen)) != 1 || len(list) == 1 != (blamed == "app") || list[0].Pipeline {
+				t.Errorf("version %d, %s: after simrun accept the file has\n%s", version, blamed, encode(list))
 			}
 		}
 	}

@@ -44,8 +44,8 @@ func (c *Cluster) beginCase() (end func()) {
 		if c.exit.panicked = nil; e.Failure != "" {
 			c.log.Fails = append(c.log.Fails, testrun.Failure{Key: "rapid " + c.exit.at, At: c.now(), Text: strings.TrimSpace(e.Failure)})
 		}
-		c.seen.Draws, c.seen.Words, c.seen.DrawLog, c.seen.Discarded = e.Draws, e.Words, e.Output, e.Skipped && len(c.log.Fails) == 0
-		c.exit.skipped = c.exit.skipped || c.seen.Discarded
+		e.Skipped = e.Skipped && len(c.log.Fails) == 0
+		c.seen.Drawn, c.exit.skipped = e, c.exit.skipped || e.Skipped
 	}
 }
 
