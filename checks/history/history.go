@@ -73,7 +73,7 @@ const (
 	Assigned         // Group, Generation, Session, Topic, Partition: a member was assigned the partition; Key = HashKey of its group.instance.id, 0 without; Timestamp = when it asked to join the generation, 0 unknown
 	Revoked          // Group, Generation, Session, Topic, Partition: the member revoked the partition in the normal way
 	Lost             // Group, Generation, Session, Topic, Partition: the member learned that the partition may already have another owner (onPartitionsLost)
-	Processed        // Group, Session, Topic, Partition, Offset, Record: the application has processed the record
+	Processed        // Group, Session, Topic, Partition, Offset, Record: the application has processed the record; Why = "" or WhyPolled
 	CommitInvoked    // op, Group, Generation, Topic, Partition, Offset; Why = "" or WhyUnsettled
 	CommitDone       // op, Outcome, Err
 	GroupOffset      // Group, Topic, Partition, Offset: the committed offset of the group at the end of the run, -1 none
@@ -110,6 +110,10 @@ const (
 
 // WhyClosed is the Why of a Lost event if the application itself closed the consumer, for example after a fatal error.
 const WhyClosed = "closed"
+
+// WhyPolled, on a Processed: poll has returned the record, which is all that the client promises. The application of a plan's
+// action may still crash before it finishes the record, and reports that outside the history (run.RunOptions.OnWorked).
+const WhyPolled = "polled"
 
 // WhyApart, on a TxnOffsets: the producer runs in another process than the member, and its outputs have no
 // From. So the member may have ended, and checkers cannot compare inputs and outputs.

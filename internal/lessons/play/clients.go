@@ -92,7 +92,8 @@ func (x *snapshot) group(name string, members []scripted.MemberState, p *plan.Pl
 		out := Member{Name: m.Name, State: x.w.condition(m.Name), Outside: found && !isMember, Partitions: []string{}, Working: int64(m.Working)}
 		counts := x.w.index.Consumers[int32(x.w.stage.NodeID(m.Name))]
 		out.Received, out.Again = counts.Received, counts.Again
-		out.Configs, _ = configs(p, m.Name)
+		list, start := configs(p, m.Name)
+		out.Configs, g.Fixed = list, g.Fixed || start == nil
 		if m.Err != nil {
 			out.Error = m.Err.Error()
 		}
@@ -104,6 +105,7 @@ func (x *snapshot) group(name string, members []scripted.MemberState, p *plan.Pl
 		g.Members = append(g.Members, out)
 	}
 	x.addLags(&g)
+	x.addProgress(&g)
 	return g
 }
 
@@ -121,6 +123,18 @@ func (x *snapshot) addLags(g *Group) {
 			p.Lag = max(0, part.HW-p.Committed)
 		default:
 			p.Lag = max(0, part.HW-p.Offset)
+		}
+	}
+}
+
+// addProgress adds what a group has skipped and repeated.
+func (x *snapshot) addProgress(g *Group) {
+	for _, number := range x.w.index.Groups() {
+		for _, p := range x.w.index.Progress(number) {
+			at := xslices.Find(g.Positions, func(at *Position) bool { return at.Partition == p.Partition.Name })
+			if at != nil && !p.Partition.Removed && x.w.stage.GroupName(number) == g.Name {
+				at.Skipped, at.Lost, at.Repeated = len(p.Skipped), len(p.Lost()), p.Repeated
+			}
 		}
 	}
 }

@@ -1,8 +1,10 @@
 package play
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
+	"strconv"
 	"strings"
 
 	"trial/clock"
@@ -24,6 +26,8 @@ func (s *Session) link() string {
 	}
 	if parts = append(parts, "at="+at.String()); s.speed == 0 {
 		parts = append(parts, "paused")
+	} else if s.speed != 1 {
+		parts = append(parts, fmt.Sprint("speed=", s.speed))
 	}
 	return strings.Join(parts, "&")
 }
@@ -47,7 +51,13 @@ func (s *Session) restore(link string) error {
 	if err == nil && q.Has("at") {
 		at, err = clock.Parse(q.Get("at"))
 	}
-	if err != nil {
+	speed := 1.0
+	if q.Has("paused") {
+		speed = 0
+	} else if err == nil && q.Has("speed") {
+		speed, err = strconv.ParseFloat(q.Get("speed"), 64)
+	}
+	if err = cmp.Or(err, checkSpeed(speed)); err != nil {
 		return err
 	}
 	own := make([]plan.Action, len(q["do"]))
@@ -62,10 +72,7 @@ func (s *Session) restore(link string) error {
 	if err := s.begin(e, own); err != nil {
 		return err
 	}
-	if s.speed = 1; q.Has("paused") {
-		s.speed = 0
-	}
-	if at > 0 {
+	if s.speed, s.pace = speed, speed; at > 0 {
 		s.target, s.settled = clock.Instant(at), false
 	}
 	return nil

@@ -4,7 +4,7 @@ package play
 // the result. A session without a server takes the same commands from postMessage.
 type Command struct {
 	Seq   int64    `json:"seq,omitempty"`   // returned in State.Seq and State.Error
-	Do    string   `json:"do,omitempty"`    // an action now, as in a "do" line without its time: "kill n1 for 5s"
+	Do    string   `json:"do,omitempty"`    // an action now, as in a "do" line without its time: "kill n1 for 5s". Several lines are one step for Undo
 	Speed *float64 `json:"speed,omitempty"` // virtual seconds per second; 0 pauses
 	Step  bool     `json:"step,omitempty"`  // pause, and run until the next change that State shows
 	GoTo  *int64   `json:"goto,omitempty"`  // µs: go back, or forward as fast as possible; then pause
@@ -57,7 +57,7 @@ type State struct {
 
 // Verdict is the headline of the page.
 type Verdict struct {
-	Tone     string `json:"tone"`     // "kept", "waiting" (something cannot make progress), "allowed" (records were lost as configured) or "broken"
+	Tone     string `json:"tone"`     // "kept", "repeated", "failed" (sends), "waiting" (for progress), "allowed" (a loss, as configured) or "broken"
 	Headline string `json:"headline"` // "n3 is down. Three partitions cannot acknowledge until the controller fences it, in 1.8 s."
 	Rule     string `json:"rule"`     // "All guarantees have been kept so far."
 }
@@ -157,6 +157,7 @@ type Group struct {
 	Protocol   string     `json:"protocol"` // "classic", "consumer" or "share"
 	State      string     `json:"state"`    // at its coordinator: "stable", "rebalancing" or "empty"; or "no coordinator"
 	Generation int32      `json:"generation"`
+	Fixed bool `json:"fixed,omitempty"` // its members are clients of the plan, which no action can copy
 	Members    []Member   `json:"members"`
 	Positions  []Position `json:"positions"` // one for each partition of its topics
 }
@@ -186,6 +187,9 @@ type Position struct {
 	Offset    int64  `json:"offset"`    // next record to process, or -1 if unknown
 	Committed int64  `json:"committed"` // committed offset, or -1 without one
 	Lag       int64  `json:"lag"`       // records below the high watermark that were not processed
+	Skipped int `json:"skipped,omitempty"` // records that the group is past and has not processed
+	Lost int `json:"lost,omitempty"` // those of them that came after its first position
+	Repeated int `json:"repeated,omitempty"` // records that it has processed more than once
 
 	// Only of a share group, which has no Owner and no Committed. Its Offset is the start offset: all earlier records are final.
 	Readers []string `json:"readers,omitempty"` // the members that fetch from the partition

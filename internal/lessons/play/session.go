@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"trial/clock"
 	"trial/internal/xslices"
@@ -24,6 +25,7 @@ type Session struct {
 	entries []Entry
 	entry   Entry         // what the session shows now
 	own     []plan.Action // actions of the person, sorted by time; those after the present belong to the future that was left
+	joined  map[int]bool  // by index in own: the action came in one command with the one before it
 	stage   *run.Stage
 	w       *watch
 
@@ -67,7 +69,7 @@ func (s *Session) begin(e Entry, own []plan.Action) error {
 	if _, err := e.with(own); err != nil {
 		return err
 	}
-	s.entry, s.own, s.end, s.old = e, own, 0, nil
+	s.entry, s.own, s.joined, s.end, s.old = e, own, map[int]bool{}, 0, nil
 	s.open()
 	s.target, s.settled = startLimit, true
 	return nil
@@ -143,10 +145,14 @@ func (s *Session) Greet() *State {
 func (s *Session) execute(c *Command) error {
 	switch {
 	case c.Do != "":
-		return s.act(c.Do)
+		for i, line := range strings.Split(c.Do, "\n") {
+			if err := s.act(line, i > 0); err != nil {
+				return err
+			}
+		}
 	case c.Speed != nil:
-		if *c.Speed < 0 || *c.Speed > maxSpeed {
-			return fmt.Errorf("speed %v: it must be a number from 0 to %d", *c.Speed, maxSpeed)
+		if err := checkSpeed(*c.Speed); err != nil {
+			return err
 		}
 		s.speed, s.pace, s.step, s.owed = *c.Speed, *c.Speed, 0, 0
 	case c.Step:
@@ -175,9 +181,16 @@ func (s *Session) execute(c *Command) error {
 
 const maxSpeed = 100
 
+func checkSpeed(speed float64) error {
+	if speed >= 0 && speed <= maxSpeed {
+		return nil
+	}
+	return fmt.Errorf("speed %v: it must be a number from 0 to %d", speed, maxSpeed)
+}
+
 // act executes an action now. The actions of the person that would come later are gone, those of the story stay if they
 // are still possible.
-func (s *Session) act(text string) error {
+func (s *Session) act(text string, joined bool) error {
 	a, err := plan.ParseAction(text)
 	if err != nil {
 		return err
@@ -197,7 +210,7 @@ func (s *Session) act(text string) error {
 	if err := s.stage.Do(a, xslices.Filter(p.Actions, func(later plan.Action) bool { return later.At > a.At })...); err != nil {
 		return err
 	}
-	s.own, s.end, s.old = own, a.At, nil
+	s.own, s.joined[len(own)-1], s.end, s.old = own, joined, a.At, nil
 	return s.w.failed
 }
 
@@ -233,6 +246,9 @@ func (s *Session) undo() error {
 	}
 	if n == 0 {
 		return errors.New("there is no action to undo")
+	}
+	for s.joined[n-1] {
+		n--
 	}
 	at := s.own[n-1].At
 	s.own = s.own[:n-1]
@@ -356,7 +372,7 @@ func (s *Session) State() *State {
 	}
 	last := s.shown
 	s.changed, s.shown = false, now
-	out := &State{Seq: s.seq, Error: s.err, At: us(now), End: us(max(s.end, now)), Speed: s.speed, Pace: s.pace, Seed: plan.SeedString(s.entry.Plan.Seed), Story: s.entry.Story, Link: s.link()}
+	out := &State{Seq: s.seq, Error: s.err, At: us(now), End: us(max(s.end, now)), Speed: s.speed, Pace: s.pace, Seed: plan.SeedString(s.entry.Plan.Seed), Story: s.told(), Link: s.link()}
 	if s.target != 0 {
 		out.Busy = "replaying"
 	}
@@ -375,6 +391,15 @@ func (s *Session) State() *State {
 	}
 	out.Lines = s.lines()
 	return out
+}
+
+// told returns the story. Its captions describe the run without the person's actions, so they end at the first of these.
+func (s *Session) told() Story {
+	story := s.entry.Story
+	if i := slices.IndexFunc(story.Captions, func(c Caption) bool { return len(s.own) > 0 && c.At > us(s.own[0].At) }); i >= 0 {
+		story.Captions = append(story.Captions[:i:i], Caption{us(s.own[0].At), "You have changed this lesson, so its captions and its answer no longer apply. Undo brings them back."})
+	}
+	return story
 }
 
 // stories returns the menu, for the first state of a connection.

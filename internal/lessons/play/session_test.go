@@ -196,6 +196,7 @@ func TestAWrongCommandChangesNothing(t *testing.T) {
 		{Command{Link: "story=none"}, "no story none"},
 		{Command{Link: "story=cluster&do=1s+kill+n7"}, "n7"},
 		{Command{Link: "story=cluster&do=2s+kill+n1&do=1s+kill+n2"}, "sort"},
+		{Command{Link: "story=cluster&speed=NaN"}, "from 0 to 100"},
 		{Command{Link: "story=cluster&at=9999h"}, "from 0"},
 		{Command{Plan: strings.Replace(s.Plan().String(), "\nbrokers", "\nengine other\nbrokers", 1)}, "engine"},
 		{Command{Speed: &fast}, "from 0 to 100"},

@@ -56,6 +56,55 @@ func TestLossesAreThoseOfTheFinalRead(t *testing.T) {
 	}
 }
 
+func TestTheVerdictIsWellOnlyIfAllIs(t *testing.T) {
+	const hasty = "do=2s+consumer+hasty+group.id=hasty+topics=orders+auto.offset.reset=earliest+time=1s+enable.auto.commit=false+session.timeout.ms=6000+commit="
+	for link, want := range map[string]string{
+		hasty + "before&do=5s+kill+hasty+for+1s&at=15s":         "allowed",
+		hasty + "after&do=5s+kill+hasty+for+1s&at=15s":          "repeated",
+		hasty + "after&at=15s":                                  "kept",
+		"do=5s+kill+billing-1&do=5s+kill+billing-2&at=7s":       "waiting",
+		"do=5s+kill+billing-1&do=5s+kill+billing-2&at=15s":      "waiting",
+		"do=3s+cut+desk+|+n1,n2,n3&at=7s":                       "waiting",
+		"do=5s+consumer+late+group.id=late+topics=orders&at=8s": "kept",
+		"do=2s+producer+p+topic=orders+rate=5+request.timeout.ms=500+delivery.timeout.ms=1000&do=3s+cut+p+|+n1,n2,n3+for+2s&at=12s": "failed",
+	} {
+		if v := open(t, session(t), "story=cluster&"+link).Verdict; v.Tone != want {
+			t.Errorf("%s: %+v, want %s", link, v, want)
+		}
+	}
+}
+
+func TestCaptionsEndAtTheFirstActionOfThePerson(t *testing.T) {
+	s := session(t)
+	s.entries[0].Captions = []Caption{{1e6, "first"}, {5e6, "second"}, {9e6, "answer"}}
+	if got := open(t, s, "story=cluster&do=3s+close+billing-1&at=4s").Story.Captions; len(got) != 2 || got[0].Text != "first" || got[1].At != 3e6 {
+		t.Errorf("%+v", got)
+	}
+	command(t, s, Command{Undo: true})
+	if got := s.State().Story.Captions; len(got) != 3 || got[1].Text != "second" {
+		t.Errorf("after undo: %+v", got)
+	}
+}
+
+func TestUndoRemovesOneCommand(t *testing.T) {
+	s := session(t)
+	open(t, s, "story=cluster&at=2s")
+	for _, c := range []Command{{Do: "kill n1"}, {Do: "close shop\nproducer shop-1 topic=orders rate=0"}, {Undo: true}} {
+		command(t, s, c)
+	}
+	if len(s.own) != 1 || s.own[0].Verb != "kill" {
+		t.Errorf("%v", s.own)
+	}
+}
+
+func TestALinkHasTheSpeed(t *testing.T) {
+	s := session(t)
+	command(t, s, Command{Link: "story=cluster&at=2s&speed=0.1"})
+	if state := s.State(); state.Speed != 0.1 || !strings.HasSuffix(state.Link, "&speed=0.1") {
+		t.Errorf("speed %v in %s", state.Speed, state.Link)
+	}
+}
+
 func TestALinkRestoresTheSession(t *testing.T) {
 	for _, isSaved := range []bool{false, true} {
 		s, other := session(t), session(t)

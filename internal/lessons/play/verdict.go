@@ -15,29 +15,55 @@ import (
 // lossShown is the time for which the headline shows a loss.
 const lossShown = 20 * clock.Second
 
-// verdict returns the headline: the most important thing that is wrong now.
+// verdict returns the headline, the most important thing that is wrong now, with what has become of the records so far.
 func (x *snapshot) verdict() Verdict {
-	lost := int64(0)
-	for _, p := range x.Producers {
-		lost += p.Lost
+	v := x.balance()
+	if v.Headline = x.latestLoss(); v.Headline != "" {
+		return v
 	}
-	v := Verdict{Tone: "kept", Rule: "All acknowledged records are still there."}
-	if lost > 0 {
-		v.Tone, v.Rule = "allowed", fmt.Sprintf("%s %s lost so far without an error, as Kafka allows.", phrase.Count(lost, "record"), wasWere(lost))
-		if v.Headline = x.latestLoss(); v.Headline != "" {
-			return v
-		}
-	}
-	for _, trouble := range []func() string{x.withoutLeader, x.withoutReplicas, x.withoutNode, x.rebalancing} {
-		if text := trouble(); text != "" {
-			v.Headline = text
-			if v.Tone == "kept" {
+	for _, trouble := range []func() string{x.withoutLeader, x.withoutReplicas, x.withoutNode, x.rebalancing, x.withoutReader, x.withoutAnswer} {
+		if v.Headline = trouble(); v.Headline != "" {
+			if v.Tone != "allowed" {
 				v.Tone = "waiting"
 			}
 			return v
 		}
 	}
 	v.Headline = x.healthy()
+	return v
+}
+
+// tones are in the order of their importance.
+var tones = []string{"kept", "repeated", "failed", "allowed"}
+
+// balance says which records were lost, have failed or were repeated.
+func (x *snapshot) balance() Verdict {
+	v, lost, failed := Verdict{Tone: "kept", Rule: "All acknowledged records are still in the log."}, 0, 0
+	add := func(n int, tone, format string, args ...any) {
+		if n == 0 {
+			return
+		}
+		v.Rule += " " + fmt.Sprintf(format, append(args, phrase.Count(n, "record"))...)
+		if slices.Index(tones, tone) > slices.Index(tones, v.Tone) {
+			v.Tone = tone
+		}
+	}
+	for _, p := range x.Producers {
+		lost, failed = lost+int(p.Lost), failed+int(p.Failed)
+	}
+	if lost > 0 {
+		v.Tone, v.Rule = "allowed", fmt.Sprintf("%s %s lost so far without an error, as Kafka allows.", phrase.Count(lost, "record"), wasWere(int64(lost)))
+	}
+	add(failed, "failed", "Producers got no acknowledgement for %s.")
+	for _, g := range x.Groups {
+		var sum Position
+		for _, p := range g.Positions {
+			sum.Skipped, sum.Lost, sum.Repeated = sum.Skipped+p.Skipped, sum.Lost+p.Lost, sum.Repeated+p.Repeated
+		}
+		add(sum.Skipped-sum.Lost, "kept", "Group %s started after %s.", g.Name)
+		add(sum.Lost, "allowed", "Group %s skipped %s that it had not processed.", g.Name)
+		add(sum.Repeated, "repeated", "Group %s processed %s more than once.", g.Name)
+	}
 	return v
 }
 
@@ -144,6 +170,32 @@ func (x *snapshot) rebalancing() string {
 	for i := range x.Groups {
 		if g := &x.Groups[i]; g.State == "rebalancing" {
 			return "Group " + g.Name + " rebalances: its members get their partitions."
+		}
+	}
+	return ""
+}
+
+// withoutReader says which group has records that no running member reads.
+func (x *snapshot) withoutReader() string {
+	for _, g := range x.Groups {
+		stalled := xslices.Count(g.Positions, func(p Position) bool {
+			return p.Lag > 0 && !slices.ContainsFunc(g.Members, func(m Member) bool { return m.State == "up" && slices.Contains(m.Partitions, p.Partition) })
+		})
+		if stalled > 0 {
+			return fmt.Sprintf("Group %s has records waiting in %s without a running consumer.", g.Name, phrase.Count(stalled, "partition"))
+		}
+	}
+	return ""
+}
+
+// slowAnswer is far above the time that an acknowledgement takes in a healthy cluster.
+const slowAnswer = 2 * clock.Second
+
+// withoutAnswer says which producer has waited long for a result.
+func (x *snapshot) withoutAnswer() string {
+	for _, p := range x.Producers {
+		if slices.ContainsFunc(p.To, func(to Sends) bool { return to.Waiting > 0 && to.Since < us(x.now.Add(-slowAnswer)) }) {
+			return fmt.Sprintf("%s has %s waiting for an acknowledgement.", p.Name, phrase.Count(p.Waiting, "record"))
 		}
 	}
 	return ""

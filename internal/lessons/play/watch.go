@@ -56,7 +56,7 @@ func newWatch() *watch {
 func (w *watch) options() run.RunOptions {
 	return run.RunOptions{
 		BlackBox: true, Spans: &w.spans,
-		OnFact: w.onFact, OnMetadata: w.onMetadata, OnHistory: w.onHistory, OnChange: w.onChange, OnFault: w.onFault, OnAction: w.onAction, OnSend: w.traffic.onSend,
+		OnFact: w.onFact, OnMetadata: w.onMetadata, OnHistory: w.onHistory, OnWorked: w.onHistory, OnChange: w.onChange, OnFault: w.onFault, OnAction: w.onAction, OnSend: w.traffic.onSend,
 	}
 }
 

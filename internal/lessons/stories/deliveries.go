@@ -5,9 +5,10 @@ import (
 	"fmt"
 	"slices"
 
+	"trial/checks/history"
 	"trial/internal/phrase"
+	"trial/internal/report/recording"
 	"trial/internal/xslices"
-	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scripted"
 )
 
@@ -22,38 +23,36 @@ type deliveries struct {
 // deliveries compares what the producers have sent with what the group of a consumer has processed. The values of the
 // records are unique.
 func (r *Run) deliveries(consumer string) (d deliveries) {
-	times, passed := map[string]int{}, r.passed(consumer)
+	times := map[string]int{}
 	for _, x := range r.worked(consumer) {
 		times[string(x.Value)]++
 	}
 	for _, s := range r.sent() {
 		d.count(s, times[string(s.Value)])
-		if times[string(s.Value)] == 0 && passed(s) {
-			d.passed++
+	}
+	for _, g := range r.index.Groups() {
+		for _, p := range r.index.Progress(g) {
+			if r.Recording.GroupName(g) == r.end().member(consumer).group {
+				d.passed += xslices.Count(p.Skipped, func(s recording.Skip) bool { return s.Record.Outcome == history.OK })
+			}
 		}
 	}
 	return d
 }
 
-// passed returns a function that reports whether the group of a consumer is past a record.
-func (r *Run) passed(consumer string) func(*scripted.Sent) bool {
-	next := map[string]int64{}
-	reach := func(topic string, partition int32, offset int64) {
-		name := plan.PartitionName(topic, partition)
-		next[name] = max(next[name], offset)
+// Totals returns the counts that the answer is made from, which the story's page must show, too. Of each producer these are the
+// acknowledged, lost and failed records, and of each consumer group the skipped and the repeated ones.
+func (r *Run) Totals() (producers map[string][3]int, groups map[string][2]int) {
+	producers, groups = map[string][3]int{}, map[string][2]int{}
+	for _, p := range r.producers {
+		producers[p.name] = [3]int{r.acked(p.name), len(r.lost(p.name)), xslices.Count(p.sent, func(s scripted.Sent) bool { return s.Err != nil })}
 	}
-	for _, m := range r.end().group(consumer) {
-		for _, x := range m.worked {
-			reach(x.Topic, x.Partition, x.Offset)
-		}
-		for _, p := range m.positions {
-			reach(p.Topic, p.Partition, p.Offset)
+	for _, m := range r.end().members {
+		if d := r.deliveries(m.name); !m.shares {
+			groups[m.group] = [2]int{d.passed, d.more}
 		}
 	}
-	return func(s *scripted.Sent) bool {
-		offsets := r.final.Final(s.Record)
-		return s.OK() && len(offsets) > 0 && offsets[0] < next[plan.PartitionName(s.Topic, s.Partition)]
-	}
+	return producers, groups
 }
 
 // String describes the counts in a sentence.

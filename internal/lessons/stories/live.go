@@ -22,6 +22,7 @@ func entries() []play.Entry {
 	for _, s := range all {
 		e := play.Entry{Story: play.Story{Name: s.Name, Title: s.Title, Question: s.Question, Hints: s.Hints}, Plan: s.Plan()}
 		e.Plan.Net.Latency = max(e.Plan.Net.Latency, 15*clock.Millisecond)
+		e.Plan.Set("group.initial.rebalance.delay.ms", "500") // or these latencies would delay the first read until after a story's faults
 		for i := range e.Plan.Actions {
 			keepSending(&e.Plan.Actions[i])
 		}

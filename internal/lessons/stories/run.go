@@ -49,8 +49,7 @@ type member struct {
 	owns        []string
 	worked      []scripted.Record // the records that it has processed so far
 	working     int               // records that it has received and not processed
-	positions   []scripted.PartitionOffset
-	skipped     []string // see scripted.GroupConsumer.Skipped
+	skipped     []string          // see scripted.GroupConsumer.Skipped
 	err         error
 	up          bool
 	received    []scripted.ShareRecord // of a share consumer
@@ -119,7 +118,7 @@ func phaseOf(stage *run.Stage, t tree) phase {
 	p.controller, _ = stage.Controller()
 	for _, g := range stage.Members() {
 		owns, _ := g.Assignment()
-		p.members = append(p.members, member{g.Name(), g.Group(), owns, g.Worked(), g.Working(), g.Positions(), g.Skipped(), g.Err(), stage.Up(g.Name()), nil, false})
+		p.members = append(p.members, member{g.Name(), g.Group(), owns, g.Worked(), g.Working(), g.Skipped(), g.Err(), stage.Up(g.Name()), nil, false})
 	}
 	for _, s := range stage.ShareMembers() {
 		reads, epoch := s.Assignment()

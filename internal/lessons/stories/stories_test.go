@@ -2,6 +2,7 @@ package stories
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -89,5 +90,15 @@ func TestAPersonCanPlayEveryStory(t *testing.T) {
 				t.Errorf("%s: the producer stops: do %v", e.Name, a)
 			}
 		}
+	}
+}
+
+func TestTheServicesOfTheLiveDeliveryStoryWorkBeforeTheirFirstCrash(t *testing.T) {
+	r := delivery.Run(entries()[slices.Index(all, &delivery)].Plan)
+	if most, least := r.before(2).member("most"), r.before(2).member("least"); len(most.worked) == 0 || len(least.worked) == 0 {
+		t.Errorf("they have processed %d and %d records", len(most.worked), len(least.worked))
+	}
+	if _, groups := r.Totals(); groups["most"][0] == 0 || groups["least"][1] == 0 {
+		t.Errorf("skipped and repeated: %v", groups)
 	}
 }

@@ -13,7 +13,7 @@ var acks = Story{
 	Name:     "acks",
 	Title:    "acks=0, 1 and all when the leader fails",
 	Question: "The leader of a partition loses power. Which records are lost with acks=0, with acks=1 and with acks=all?",
-	Lesson:   "With acks=1 the leader acknowledges records that no other replica has yet. With acks=all they are safe before the acknowledgement.",
+	Lesson:   "With acks=0 the producer never learns that records are lost. With acks=1 the leader acknowledges records that no other replica has yet. With acks=all they are safe before the acknowledgement.",
 	Settings: []string{"acks=1", "acks=all"},
 	Hints:    []string{"Kill the new leader, too.", "Start a producer with acks=1, and cut its leader off from the other brokers."},
 	length:   30,

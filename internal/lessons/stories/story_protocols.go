@@ -9,22 +9,21 @@ var protocols = Story{
 	Lesson:   "In an eager rebalance all consumers give back everything. Cooperative ones, and the protocol of KIP-848, move only what must move.",
 	Settings: []string{"group.protocol=classic"},
 	Hints:    []string{"Add a fourth consumer to each group."},
-	expects:  []string{skips},
 	length:   32,
 	script: `
 topic orders partitions=6 replicas=3 min.insync.replicas=2
 do 1s producer shop topic=orders rate=5
 # 1s Three groups with two consumers each: eager has partition.assignment.strategy={eager-1 partition.assignment.strategy range}, sticky has {sticky-1 partition.assignment.strategy}, and new has group.protocol={new-1 group.protocol}.
-do 1s consumer eager-1 group.id=eager topics=orders
-do 1s consumer eager-2 group.id=eager topics=orders
-do 1s consumer sticky-1 group.id=sticky topics=orders partition.assignment.strategy=cooperative-sticky
-do 1s consumer sticky-2 group.id=sticky topics=orders partition.assignment.strategy=cooperative-sticky
-do 1s consumer new-1 group.id=new topics=orders group.protocol=consumer
-do 1s consumer new-2 group.id=new topics=orders group.protocol=consumer
+do 1s consumer eager-1 group.id=eager topics=orders auto.offset.reset=earliest
+do 1s consumer eager-2 group.id=eager topics=orders auto.offset.reset=earliest
+do 1s consumer sticky-1 group.id=sticky topics=orders auto.offset.reset=earliest partition.assignment.strategy=cooperative-sticky
+do 1s consumer sticky-2 group.id=sticky topics=orders auto.offset.reset=earliest partition.assignment.strategy=cooperative-sticky
+do 1s consumer new-1 group.id=new topics=orders auto.offset.reset=earliest group.protocol=consumer
+do 1s consumer new-2 group.id=new topics=orders auto.offset.reset=earliest group.protocol=consumer
 # 18s A third consumer starts for each group.
-do 18s consumer eager-3 group.id=eager topics=orders
-do 18s consumer sticky-3 group.id=sticky topics=orders partition.assignment.strategy=cooperative-sticky
-do 18s consumer new-3 group.id=new topics=orders group.protocol=consumer
+do 18s consumer eager-3 group.id=eager topics=orders auto.offset.reset=earliest
+do 18s consumer sticky-3 group.id=sticky topics=orders auto.offset.reset=earliest partition.assignment.strategy=cooperative-sticky
+do 18s consumer new-3 group.id=new topics=orders auto.offset.reset=earliest group.protocol=consumer
 `,
 	answer: func(r *Run, a *Answer) {
 		a.row("group", "given back", "first consumer", "second", "third")

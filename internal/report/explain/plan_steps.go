@@ -37,7 +37,7 @@ const planWeight = 99
 
 // faultText describes an injected fault in the words of the plan, with the nodes that its roles stood for.
 func faultText(f run.Struck) string {
-	text := f.Fault.String()
+	text := f.Text()
 	if slices.ContainsFunc(f.Nodes, func(n string) bool { return !strings.Contains(text, n) }) {
 		text += " (" + enumerate(f.Nodes) + ")"
 	}

@@ -5,9 +5,11 @@ import (
 
 	"trial/checks"
 	"trial/clock"
+	"trial/faults"
 	"trial/internal/report/recording"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 func TestAStoryHasEachActionOfAShortPlan(t *testing.T) {
@@ -35,5 +37,12 @@ faults
 		if n := xslices.Count(s.Steps, func(x Step) bool { return x.fault && x.At == clock.Instant(at) }); n != want {
 			t.Errorf("the fault at %v is told %d times:\n%s", at, n, s.Text())
 		}
+	}
+}
+
+func TestAFaultThatHasStruckOmitsItsWait(t *testing.T) {
+	f, err := faults.ParseFault("1s kill app after commit within 3600000s for 1s")
+	if got := faultText(run.Struck{Fault: f}); err != nil || got != "Fault: kill app after commit for 1s." {
+		t.Error(got, err)
 	}
 }

@@ -28,9 +28,9 @@ func (l *life) replicated() {
 	for _, e := range fate.Steps {
 		switch at, node := clock.Instant(e.At), brokerID(e.Node); {
 		case e.Kind == ledger.Elected && e.Offset <= l.Offset:
-			l.electedWithout(at, node, fmt.Sprintf("Its log ended at offset %d, so it did not have the record", e.Offset))
+			l.electedWithout(at, node, e.Epoch, fmt.Sprintf("Its log ended at offset %d, so it did not have the record", e.Offset))
 		case e.Kind == ledger.Elected:
-			l.electedWithout(at, node, fmt.Sprintf("Its log had another record at offset %d", l.Offset))
+			l.electedWithout(at, node, e.Epoch, fmt.Sprintf("Its log had another record at offset %d", l.Offset))
 		case e.Kind == ledger.Truncated:
 			l.tell(7, at, node, "n%d truncated its log to offset %d, which deleted the record", node, e.Offset)
 		case e.Kind == ledger.Recovered:
@@ -40,7 +40,7 @@ func (l *life) replicated() {
 			l.tell(8, at, node, "n%d deleted the records below offset %d (retention or DeleteRecords)", node, e.Offset)
 		}
 	}
-	// A crashed leader may resume its old epoch without the record. Only a later election makes the loss final.
+	// A later election may have made the loss final.
 	if x := l.allowedBy(); x != nil && x.Leader > 0 && l.next != 0 && x.Leader != l.next {
 		l.tell(10, x.At, x.Leader, "n%d became the leader of %s without the record%s", x.Leader, l.part.name, chosen(x.Unclean, ", in an unclean election", ""))
 	}
@@ -58,7 +58,10 @@ func (l *life) inBrokers() ledger.Fate {
 	in, added := wiretap.Partition{Topic: l.part.topic, Number: int(l.part.number)}, time.Duration(l.added)
 	var events []ledger.BrokerEvent
 	for _, x := range l.partition() {
-		events = append(events, ledger.BrokerEventOf(time.Duration(x.At), plan.NodeName(x.Node), x.Fact))
+		// A leader that has crashed resumes its epoch until it has the newer metadata. That is no election.
+		if f, leads := x.Fact.(view.BecameLeader); !leads || f.LeaderEpoch != l.epoch || x.At <= l.added {
+			events = append(events, ledger.BrokerEventOf(time.Duration(x.At), plan.NodeName(x.Node), x.Fact))
+		}
 	}
 	isGone := l.r.Plan.Engine == nil && l.lost()
 	return ledger.FateOf(events, ledger.Append{In: in, Offset: l.Offset, Leader: fmt.Sprint("n", l.leader), At: added, Since: added, Epoch: l.epoch,
@@ -71,12 +74,13 @@ func brokerID(name string) int32 {
 }
 
 // electedWithout adds the first leader without the record, and the fault of the previous one. log describes its log.
-func (l *life) electedWithout(at clock.Instant, node int32, log string) {
+func (l *life) electedWithout(at clock.Instant, node, epoch int32, log string) {
 	l.next = node
 	if !l.crashed && !l.fault(9, l.leader, l.added, l.ledUntil(at), ". It was the leader of %s", l.part.name) {
 		l.fault(9, l.leader, since(l.added), l.added, ". It was the leader of %s", l.part.name) // a cut that still lasted
 	}
-	l.tell(10, at, node, "n%d became the leader of %s. %s", node, l.part.name, log)
+	unclean := slices.ContainsFunc(l.isrChanges(), func(c isrChange) bool { return c.LeaderEpoch == epoch && c.Unclean })
+	l.tell(10, at, node, "n%d became the leader of %s%s. %s", node, l.part.name, chosen(unclean, ", in an unclean election", ""), log)
 }
 
 // openedWithout adds the start of a replica that had the record and lost it, and the fault before that.
@@ -143,12 +147,11 @@ func (l *life) unsynced(weight int, node int32, until clock.Instant) bool {
 func (l *life) read() {
 	var got []string
 	var first *history.Event
-	for i := range l.r.History {
-		e := &l.r.History[i]
+	for e := range l.r.Events() {
 		switch {
 		case e.Kind == history.Delivered && e.Record == l.ID:
 			got, first = xslices.AppendNew(got, l.client(e.Client)), cmp.Or(first, e)
-		case e.Kind == history.Processed && e.Record == l.ID:
+		case e.Kind == history.Processed && e.Why != history.WhyPolled && e.Record == l.ID:
 			l.tell(7, e.At, e.Client, "%s processed it, as a member of %s", l.client(e.Client), l.r.GroupName(e.Group))
 		case e.Kind == history.Dumped && e.Offset == l.Offset && e.Record != l.ID && l.index.Partition(e.Topic, e.Partition) == l.Partition:
 			l.tell(5, e.At, 0, "At the end, offset %d of %s has %s", l.Offset, l.part.name, l.other(e.Record))

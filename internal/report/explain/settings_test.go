@@ -75,5 +75,8 @@ faults
 8s stop n1 for 14s
 9s power n2 for 1s
 `))
-	expectParts(t, s.Text(), "allows that: n3 became the leader", "n2 became the leader of t-0", "n3 became the leader of t-0 without the record")
+	expectParts(t, s.Text(), "allows that: n3 became the leader", "n2 recovered its log of t-0", "n3 became the leader of t-0, in an unclean election")
+	if strings.Contains(s.Text(), "n2 became the leader") { // it only resumed its old epoch after the restart
+		t.Error(s.Text())
+	}
 }

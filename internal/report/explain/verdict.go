@@ -63,8 +63,24 @@ func kept(r *recording.Recording) Story {
 		which = " that could still be checked"
 		s.Headline = fmt.Sprintf("%s suspended, because %v. %s", phrase.Count(len(logs.Suspended()), "rule")+chosen(len(logs.Suspended()) == 1, " was", " were"), logs, s.Headline)
 	}
-	s.Headline = strings.TrimSpace(fmt.Sprintf("All guarantees%s were kept: %s, %s, none lost. %s", which, phrase.Count(r.Result.Faults, "fault"), phrase.Count(r.Result.Acked, "acknowledged record"), s.Headline))
+	s.Headline = strings.TrimSpace(fmt.Sprintf("All guarantees%s were kept: %s, %s, none lost%s. %s", which, phrase.Count(r.Result.Faults, "fault"), phrase.Count(r.Result.Acked, "acknowledged record"), lostByGroups(r), s.Headline))
 	return s
+}
+
+// lostByGroups qualifies "none lost" if groups have moved past records without processing them.
+func lostByGroups(r *recording.Recording) string {
+	var list []string
+	x := r.Index()
+	for _, g := range x.Groups() {
+		n := 0
+		for _, p := range x.Progress(g) {
+			n += len(p.Lost())
+		}
+		if n > 0 {
+			list = append(list, "group "+r.GroupName(g)+" skipped "+phrase.Count(n, "record"))
+		}
+	}
+	return chosen(list == nil, "", " by the brokers, but "+enumerate(list))
 }
 
 // Violation explains one violation of a run. The last step is the wrong act.

@@ -23,7 +23,10 @@ type Index struct {
 	final      map[history.RecordID][]int64
 	crashed    map[int32]clock.Instant // by client
 	lastRead   map[delivery]int        // in Reads
-	processed  map[work]bool
+	processed  map[work]int            // how often
+	committed  map[int64]bool          // by transaction
+	groups     map[int32]*group
+	sessions   map[int32]*group
 }
 
 // operation identifies a send. A test's recording joins two histories, and each numbers its own operations.
@@ -42,6 +45,8 @@ type Partition struct {
 	IsRead    bool // the final read has reached its end
 
 	appends []*Append
+	log     map[int64]*Record       // by offset, as the latest leader has appended them
+	end     int64                   // of log
 	arrived map[int32]clock.Instant // by producer: when it sent the latest record that has reached the log
 }
 
@@ -56,7 +61,8 @@ type Election struct {
 func NewIndex(facts Facts, events iter.Seq[*history.Event]) *Index {
 	x := &Index{
 		partitions: map[view.TP]*Partition{}, records: map[history.RecordID]*Record{}, sends: map[operation]*Record{}, final: map[history.RecordID][]int64{},
-		Consumers: map[int32]Consumer{}, crashed: map[int32]clock.Instant{}, lastRead: map[delivery]int{}, processed: map[work]bool{},
+		Consumers: map[int32]Consumer{}, crashed: map[int32]clock.Instant{}, lastRead: map[delivery]int{}, processed: map[work]int{},
+		committed: map[int64]bool{}, groups: map[int32]*group{}, sessions: map[int32]*group{},
 	}
 	for e := range events {
 		for ; len(facts) > 0 && facts[0].At < e.At; facts = facts[1:] {
@@ -70,9 +76,20 @@ func NewIndex(facts Facts, events iter.Seq[*history.Event]) *Index {
 	return x
 }
 
-// Events returns the history.
+// Events returns History and Worked, by time.
 func (r *Recording) Events() iter.Seq[*history.Event] {
-	return (&history.History{Events: r.History}).All()
+	return func(yield func(*history.Event) bool) {
+		for a, b := r.History, r.Worked; len(a)+len(b) > 0; {
+			next := &a
+			if len(a) == 0 || len(b) > 0 && b[0].At < a[0].At {
+				next = &b
+			}
+			if !yield(&(*next)[0]) {
+				return
+			}
+			*next = (*next)[1:]
+		}
+	}
 }
 
 // Index builds the index of the events so far.
@@ -82,7 +99,7 @@ func (r *Recording) Index() *Index { return NewIndex(r.Facts, r.Events()) }
 func (x *Index) Partition(topic [16]byte, number int32) *Partition {
 	key := view.TP{ID: topic, Partition: number}
 	if x.partitions[key] == nil {
-		x.partitions[key] = &Partition{TP: key, Leader: -1, arrived: map[int32]clock.Instant{}}
+		x.partitions[key] = &Partition{TP: key, Leader: -1, log: map[int64]*Record{}, arrived: map[int32]clock.Instant{}}
 		x.Partitions = append(x.Partitions, x.partitions[key])
 	}
 	return x.partitions[key]
@@ -128,8 +145,18 @@ func (x *Index) AddEvent(e *history.Event) {
 	case history.Delivered:
 		x.seen(e)
 		x.delivered(e)
+	case history.TxnEndDone:
+		x.committed[e.Txn] = e.Commit && e.Outcome == history.OK
+	case history.Assigned:
+		x.sessions[e.Session] = x.group(e.Group)
+	case history.Positioned:
+		if g := x.sessions[e.Session]; g != nil {
+			x.move(g, e)
+		}
 	case history.Processed:
-		x.worked(e)
+		if e.Why != history.WhyPolled {
+			x.worked(e)
+		}
 	case history.Dumped:
 		x.seen(e)
 		x.final[e.Record] = append(x.final[e.Record], e.Offset)

@@ -39,14 +39,18 @@ func (x *Index) delivered(e *history.Event) {
 }
 
 func (x *Index) worked(e *history.Event) {
-	d, w := delivery{e.Client, x.Partition(e.Topic, e.Partition), e.Offset}, work{e.Group, e.Record}
-	if i, ok := x.lastRead[d]; ok {
-		x.Reads[i].Group, x.Reads[i].Again = e.Group, x.processed[w]
+	d, w, g := delivery{e.Client, x.Partition(e.Topic, e.Partition), e.Offset}, work{e.Group, e.Record}, x.group(e.Group)
+	before := x.processed[w]
+	if e.Record != 0 {
+		x.processed[w]++
 	}
-	if c := x.Consumers[e.Client]; x.processed[w] {
+	if i, ok := x.lastRead[d]; ok {
+		x.Reads[i].Group, x.Reads[i].Again = e.Group, before > 0
+	}
+	delete(x.lastRead, d)
+	if c := x.Consumers[e.Client]; before > 0 {
 		c.Again++
 		x.Consumers[e.Client] = c
 	}
-	delete(x.lastRead, d)
-	x.processed[w] = e.Record != 0
+	x.advance(g, e, before)
 }

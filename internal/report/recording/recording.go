@@ -29,6 +29,7 @@ type Recording struct {
 	Checked run.Result // the result of the run itself: without the time after Ended
 	Facts   Facts
 	History []history.Event
+	Worked  []history.Event     // see run.RunOptions.OnWorked
 	Changes []checks.FaultEvent // what faults and the operator did to nodes, links and disks
 	Faults  []run.Struck        // the faults of the schedule
 	Spans   run.FaultSpans
@@ -115,6 +116,7 @@ func Along(r *Recording, o run.RunOptions) run.RunOptions {
 	})
 	all.OnMetadata = both4(o.OnMetadata, func(clock.Instant, engine.NodeID, engine.Fact, engine.Fact) { r.Facts[len(r.Facts)-1].New = true })
 	all.OnHistory = both(o.OnHistory, func(e history.Event) { r.History = append(r.History, e) })
+	all.OnWorked = both(o.OnWorked, func(e history.Event) { r.Worked = append(r.Worked, e) })
 	all.OnChange = both(o.OnChange, func(e checks.FaultEvent) { r.Changes = append(r.Changes, e) })
 	all.OnFault = both(o.OnFault, func(s run.Struck) { r.Faults = append(r.Faults, s) })
 	if e := r.Plan.Engine; e != nil && e.Described {

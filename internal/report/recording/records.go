@@ -23,6 +23,7 @@ type Record struct {
 	Offset     int64 // as its producer was told, or else where it was seen; -1 if unknown
 
 	index  *Index
+	txn    int64
 	copies []Copy
 }
 
@@ -49,7 +50,7 @@ func (x *Index) Final(id history.RecordID) []int64 { return x.final[id] }
 
 func (x *Index) sent(e *history.Event) {
 	p := x.Partition(e.Topic, e.Partition)
-	r := &Record{ID: e.Record, From: e.From, Client: e.Client, Acks: e.Acks, Partition: p, Sent: e.At, Offset: -1, index: x}
+	r := &Record{ID: e.Record, From: e.From, Client: e.Client, Acks: e.Acks, Partition: p, Sent: e.At, Offset: -1, index: x, txn: e.Txn}
 	x.Records, p.Records, x.sends[operation{e.Client, e.Op}] = append(x.Records, r), append(p.Records, r), r
 	if r.ID != 0 {
 		x.records[r.ID] = r
@@ -72,15 +73,20 @@ func (x *Index) seen(e *history.Event) {
 }
 
 func (x *Index) appended(a *Append, ids []history.RecordID) {
-	a.in.appends = append(a.in.appends, a)
+	p := a.in
+	p.appends = append(p.appends, a)
 	for i, id := range ids {
 		r := x.records[id]
-		if r == nil || r.Partition.Name != a.in.Name { // a dead letter has the payload of its original
+		if r == nil || r.Partition.Name != p.Name { // a dead letter has the payload of its original
 			continue
 		}
-		r.copies, a.in.arrived[r.Client] = append(r.copies, Copy{a, a.Base + int64(i)}), max(a.in.arrived[r.Client], r.Sent)
+		c := Copy{a, a.Base + int64(i)}
+		r.copies, p.arrived[r.Client] = append(r.copies, c), max(p.arrived[r.Client], r.Sent)
+		if c.LostBy() == nil { // or else its leader is deposed
+			p.log[c.Offset], p.end = r, c.Offset+1
+		}
 		if r.Acks == 0 {
-			r.Offset = a.Base + int64(i)
+			r.Offset = c.Offset
 		}
 	}
 }

@@ -52,6 +52,7 @@ func (b *builder) groups() {
 		b.doc.Groups[i].replaced(removed[b.doc.Groups[i].Name])
 	}
 	b.ownership(of)
+	b.skips(of)
 	b.shareGroups(of)
 	slices.SortFunc(b.doc.Groups, func(x, y Group) int { return cmp.Compare(x.Name, y.Name) })
 	for i := range b.doc.Groups {
@@ -177,6 +178,18 @@ func (b *builder) ownership(of func(name string) *Group) {
 		case e.Kind != history.Assigned && owns:
 			g.Owned[last][1] = at
 			delete(latest, c)
+		}
+	}
+}
+
+// skips adds the records that groups have lost. Those of one instant and partition are one entry.
+func (b *builder) skips(of func(name string) *Group) {
+	for _, number := range b.index.Groups() {
+		for _, p := range b.index.Progress(number) {
+			for _, s := range p.Lost() {
+				g, x := of(b.r.GroupName(number)), [4]int64{us(s.At), int64(b.partition(p.Partition.ID, p.Partition.Partition)), s.Offset}
+				xslices.FindOrAdd(&g.Skipped, x, func(o *[4]int64) bool { return o[0] == x[0] && o[1] == x[1] })[3]++
+			}
 		}
 	}
 }

@@ -220,7 +220,7 @@ type Sends struct {
 	Client    []int       `json:"client"`
 	Partition []int       `json:"partition"`
 	Offset    []int64     `json:"offset"`           // differences; -1 unknown
-	Outcome   []int       `json:"outcome"`          // 0 none, 1 acknowledged, 2 failed, 3 unknown
+	Outcome   []int       `json:"outcome"`          // 0 none, 1 acknowledged, 2 failed, 3 unknown, 4 sent with acks=0
 	Fate      []int       `json:"fate"`             // 0 in the log at the end, 1 lost, 2 removed by retention or deletion, 3 unknown
 	LostBy    map[int]int `json:"lostBy,omitempty"` // of a lost record: the first leader without it, an index into Partition.Leads
 	Instance  []int64     `json:"instance"`         // differences; with Counter the id of the record
@@ -255,6 +255,7 @@ type Group struct {
 	Unsettled   []Line       `json:"unsettled"` // a rebalance began, and why
 	Gone        []Line       `json:"gone"`      // a member was removed, and why; replaced: its client has a newer member id
 	Owned       [][4]int64   `json:"owned"`     // from, until, client, partition; it ends when the coordinator removes the member
+	Skipped [][4]int64 `json:"skipped,omitempty"` // at, partition, first offset, count: records that it moved past and never processed
 }
 
 // Generation is a generation of a group: when it began, and when its assignment was stored (0: never).

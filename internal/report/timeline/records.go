@@ -18,6 +18,9 @@ const (
 	unknown
 )
 
+// unconfirmed is the outcome of a successful send with acks=0. The others are those of the history.
+const unconfirmed = 4
+
 // send is a record that a producer sent.
 type send struct {
 	*recording.Record
@@ -108,12 +111,15 @@ func (b *builder) sendColumns() Sends {
 		if r.lostBy > 0 {
 			s.LostBy[i] = r.lostBy
 		}
-		took := int64(-1)
+		took, outcome := int64(-1), int(r.Outcome)
+		if r.Outcome == history.OK && !r.IsAcked() {
+			outcome = unconfirmed
+		}
 		if r.Outcome != 0 {
 			took = us(r.Done) - us(r.Sent)
 		}
 		s.T, s.Took, s.Client, s.Partition = append(s.T, us(r.Sent)), append(s.Took, took), append(s.Client, b.node(r.Client)), append(s.Partition, r.partition)
-		s.Offset, s.Outcome, s.Fate = append(s.Offset, r.Offset), append(s.Outcome, int(r.Outcome)), append(s.Fate, r.fate)
+		s.Offset, s.Outcome, s.Fate = append(s.Offset, r.Offset), append(s.Outcome, outcome), append(s.Fate, r.fate)
 		s.Instance, s.Counter = append(s.Instance, int64(r.ID.Instance())), append(s.Counter, int64(r.ID.Counter()))
 	}
 	s.T, s.Offset, s.Instance, s.Counter = differences(s.T), differences(s.Offset), differences(s.Instance), differences(s.Counter)

@@ -103,7 +103,7 @@ func (b *builder) clientNames(s string) string {
 // lostRange sets the offsets that were lost together with the record of the story, or at its wrong act.
 func (b *builder) lostRange() {
 	s := &b.doc.Story
-	isLost := func(r send) bool { return r.lostBy > 0 && r.partition == s.Partition }
+	isLost := func(r send) bool { return r.lostBy > 0 && r.IsAcked() && r.partition == s.Partition }
 	first := s.Record
 	if first < 0 || !isLost(b.sends[first]) {
 		first = slices.IndexFunc(b.sends, func(r send) bool {

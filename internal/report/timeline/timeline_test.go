@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"cmp"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -223,5 +224,27 @@ func TestLargeRunsKeepTheirSizeAndTheirValues(t *testing.T) {
 		if got, want := valueAt(thinT, thinV, at), valueAt(ts, vs, at); got != want {
 			t.Errorf("at %d: %d instead of %d", at, got, want)
 		}
+	}
+}
+
+func TestAcks0HasNoAcknowledgements(t *testing.T) {
+	_, d := timelineOf(t, strings.Replace(lossWithAcks1, "acks=1", "acks=0", 1))
+	first := slices.Index(d.Sends.Fate, lost)
+	if first < 0 || sum(d.Sends.Offset)[first] < 0 || d.Sends.Outcome[first] != unconfirmed || slices.Contains(d.Sends.Outcome, 1) {
+		t.Errorf("the first lost record is %d in %+v", first, d.Sends)
+	}
+}
+
+// A consumer commits the records of a poll, and is killed before it has processed them.
+func TestAGroupShowsWhatItHasSkipped(t *testing.T) {
+	head, _, _ := strings.Cut(lossWithAcks1, "client audit")
+	_, d := timelineOf(t, head+`set group.initial.rebalance.delay.ms=0
+set offsets.topic.num.partitions=1
+do 1s consumer most group.id=most topics=t auto.offset.reset=earliest time=1s max.poll.records=20 enable.auto.commit=false commit=before group.instance.id=a
+do 3s kill most for 1s
+faults
+`)
+	if g := d.Groups[0]; len(g.Skipped) != 1 || !strings.Contains(d.Story.Headline, fmt.Sprintf("group most skipped %d record", g.Skipped[0][3])) {
+		t.Errorf("%v: %s", g.Skipped, d.Story.Headline)
 	}
 }

@@ -50,6 +50,12 @@ func (s *FaultSpans) end(now clock.Instant, matches func(*FaultSpan) bool) {
 // endsWithRestart reports whether a fault outlasts its duration if the shutdown of its node takes longer.
 func endsWithRestart(a faults.Action) bool { return a == faults.Stop || a == faults.Replace }
 
+// Text returns the fault as in a plan, but without how long it would have waited for its injection point. A Go test lets it wait forever.
+func (s Struck) Text() string {
+	s.Fault.Request.Within = 0
+	return s.Fault.String()
+}
+
 // struck follows an injector. That doesn't report the end of every fault, so a span gets its planned end at once.
 func (s *FaultSpans) struck(e Struck) {
 	if s == nil {
@@ -64,7 +70,7 @@ func (s *FaultSpans) struck(e Struck) {
 		})
 		return
 	}
-	x := FaultSpan{Text: f.String(), Action: f.Action, Nodes: e.Nodes, From: e.At, To: e.At.Add(f.For), Skipped: e.Skipped, fault: f}
+	x := FaultSpan{Text: e.Text(), Action: f.Action, Nodes: e.Nodes, From: e.At, To: e.At.Add(f.For), Skipped: e.Skipped, fault: f}
 	if f.File.Hit != "" {
 		x.Text += ": " + f.File.Hit
 	}

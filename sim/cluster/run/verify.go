@@ -13,7 +13,7 @@ import (
 func Verify(p plan.Plan, o RunOptions) Result {
 	first := Run(p, o)
 	o.Trace, o.OnFact, o.OnMetadata, o.OnLog, o.OnProbe, o.OnHistory, o.OnChange = nil, nil, nil, nil, nil, nil, nil
-	o.OnAction, o.OnFault, o.OnExit, o.OnFrame, o.OnSend, o.OnExposure, o.Spans = nil, nil, nil, nil, nil, nil, nil
+	o.OnAction, o.OnFault, o.OnExit, o.OnFrame, o.OnSend, o.OnExposure, o.OnWorked, o.Spans = nil, nil, nil, nil, nil, nil, nil, nil
 	second := Run(p, o)
 	return first.compare(&second)
 }

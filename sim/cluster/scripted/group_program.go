@@ -345,9 +345,12 @@ func (l *groupProgram) onRecord(r *client.Record) {
 	if l.g.alone {
 		return
 	}
-	l.add(history.Event{
-		Kind: history.Processed, Group: l.g.number, Session: p.session, Topic: history.TopicID(p.id), Partition: p.Partition, Offset: r.Offset, Record: e.Record,
-	})
+	done := history.Event{Kind: history.Processed, Group: l.g.number, Session: p.session, Topic: history.TopicID(p.id), Partition: p.Partition, Offset: r.Offset, Record: e.Record}
+	if l.w != nil && l.poll != nil {
+		l.w.events = append(l.w.events, done)
+		done.Why = history.WhyPolled
+	}
+	l.add(done)
 }
 
 func (l *groupProgram) onFetchError(topic string, partition int32, offset int64, err error) {

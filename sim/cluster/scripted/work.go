@@ -3,6 +3,7 @@ package scripted
 import (
 	"slices"
 
+	"trial/checks/history"
 	"trial/client"
 	"trial/clock"
 	"trial/engine"
@@ -12,7 +13,8 @@ import (
 // each incarnation of a GroupConsumer that a plan has started.
 type worker struct {
 	l       *groupProgram
-	records []Record // of the latest poll, without the processed ones
+	records []Record        // of the latest poll, without the processed ones
+	events  []history.Event // for OnWorked, one for each of them
 	timer   engine.Timer
 	closes  bool // the process ends after these records
 }
@@ -34,6 +36,7 @@ func (w *worker) poll() {
 		return
 	}
 	p := &Polled{}
+	w.events = nil
 	p.then = func() { w.onPolled(p) }
 	w.l.startPoll(p, workPoll)
 }
@@ -75,7 +78,12 @@ func (w *worker) processed() {
 
 func (w *worker) done() {
 	w.l.g.worked = append(w.l.g.worked, w.records[0])
-	w.records = w.records[1:]
+	if node := w.l.g.node; node.Cluster.OnWorked != nil {
+		e := w.events[0]
+		e.At, e.Client = w.l.h.Now(), int32(node.ID)
+		node.Cluster.OnWorked(e)
+	}
+	w.records, w.events = w.records[1:], w.events[1:]
 }
 
 // commit commits the positions after the records of the latest poll (commitSync).

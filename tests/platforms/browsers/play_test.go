@@ -2,14 +2,19 @@ package browsers
 
 import (
 	"bufio"
+	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"trial/internal/lessons/stories"
+	"trial/internal/testkit/trytest"
 	"trial/tests/internal/suite"
 )
 
@@ -23,6 +28,7 @@ func TestPlayInABrowser(t *testing.T) {
 		}
 		runInBrowser(t, "real/live.mjs", "LIVE="+address)
 		runInBrowser(t, "real/live-parts.mjs", "LIVE="+address)
+		runInBrowser(t, "real/lessons.mjs", "LIVE="+address, "LESSONS="+writeLessons(t, 7))
 	})
 	t.Run("static", func(t *testing.T) {
 		dir := t.TempDir()
@@ -33,6 +39,34 @@ func TestPlayInABrowser(t *testing.T) {
 		defer static.Close()
 		runInBrowser(t, "real/live.mjs", "LIVE="+static.URL+"/")
 	})
+}
+
+// lesson is what the text of a lesson says about the run of its page.
+type lesson struct {
+	Name        string            `json:"name"`
+	End         string            `json:"end"`
+	LastCaption string            `json:"lastCaption"`
+	Answer      string            `json:"answer"`
+	Producers   map[string][3]int `json:"producers"`
+	Groups      map[string][2]int `json:"groups,omitempty"`
+}
+
+// writeLessons runs each lesson as simrun story does, but with the plan of its page. It returns the path of a file with the results.
+func writeLessons(t *testing.T, seed uint64) string {
+	var all []lesson
+	for _, e := range stories.Menu() {
+		if s := stories.Find(e.Name); s != nil {
+			e.Plan.Seed = seed
+			r := s.Run(e.Plan)
+			captions := r.Captions()
+			x := lesson{Name: s.Name, End: fmt.Sprint(e.Plan.For.Ms()/1000, "s"), LastCaption: captions[len(captions)-1].Text, Answer: s.Lesson}
+			x.Producers, x.Groups = r.Totals()
+			all = append(all, x)
+		}
+	}
+	file := filepath.Join(t.TempDir(), "lessons.json")
+	trytest.Must(0, os.WriteFile(file, trytest.Must(json.Marshal(all)), 0o666))
+	return file
 }
 
 // startSimrun runs simrun until the test ends, and returns the first line of its output.

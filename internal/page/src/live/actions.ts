@@ -27,7 +27,7 @@ export function nodeDeeds(n: Node, s: State): Deed[] {
   if (n.state === 'up') deeds.push({ word: 'Pause', line: `pause ${n.name}`, hint: 'The process stands still, as in a long garbage collection' });
   deeds.push(cutOff(n, s)
     ? { word: 'Reconnect', line: `heal ${n.name} | rest`, hint: 'The network works again' }
-    : { word: 'Cut off', line: `cut ${n.name} | rest`, hint: 'Network partition: no packet reaches the node or leaves it' });
+    : { word: 'Cut off', line: `cut ${n.name} | rest`, hint: 'Network partition: it cannot reach the other brokers and controllers, but clients still reach it' });
   deeds.push({ word: 'Unplug', line: `power ${n.name}`, hint: 'Power failure: data that were not yet synced to the disk are lost' });
   return deeds;
 }
@@ -56,9 +56,9 @@ function copied(configs: string[], ...omitted: string[]): { [key: string]: strin
 }
 
 /** A copy of a producer, perhaps with other acks. Kafka's client decides about idempotence by those. */
-export function addProducer(s: State, like = s.producers.at(-1), acks = ''): { name: string; line: string } {
+export function addProducer(s: State, like = s.producers.at(-1), acks = '', rate = like?.rate || 5): { name: string; line: string } {
   const name = free(like?.name.replace(/-\d+$/, '') ?? 'producer', s), configs = copied(like?.configs ?? [], ...acks ? ['acks', 'enable.idempotence'] : []);
-  return { name, line: `producer ${name}${settings({ topic: like?.topic || s.topics[0] || '', rate: like?.rate || 5, ...configs, ...acks && { acks } })}` };
+  return { name, line: `producer ${name}${settings({ topic: like?.topic || s.topics[0] || '', rate, ...configs, ...acks && { acks } })}` };
 }
 
 /** Stalls only the heartbeats of a broker or a consumer, for longer than its session. */

@@ -1,19 +1,19 @@
 // The address of the page names the session, so a reload or a shared link restores it.
 
 import type { State } from './protocol.ts';
-import type { Session } from './session.ts';
+import { continues, type Session } from './session.ts';
 
-/** Safari refuses more than 100 changes of the address in 30 s. */
-const pause = 400;
+/** Safari refuses more than 100 changes of the address in 30 s, so the time alone changes it only this often. */
+const pause = 1000;
 
 /** The link in the address, or '' for an anchor of the page. */
 const linkInAddress = (hash = location.hash): string => hash.includes('=') ? hash.slice(1) : '';
 
-const withoutTime = (link: string): string => link.replace(/&at=.*/, '');
+const withoutTime = (link: string): string => link.replace(/&at=[^&]*/, '');
 
 /** Returns a function to call after each change of the session. */
 export function followAddress(session: Session): () => void {
-  let opened = false, waits = false;
+  let opened = false, timer = 0;
   addEventListener('hashchange', (e) => {
     const link = linkInAddress(new URL(e.newURL).hash); // write may have replaced the address before this event
     if (link) session.send({ link });
@@ -22,16 +22,15 @@ export function followAddress(session: Session): () => void {
     opened = true;
     // The session of simrun play outlives a reload, and needs no replay then.
     const isReload = (performance.getEntriesByType('navigation')[0] as PerformanceNavigationTiming | undefined)?.type === 'reload';
-    const link = linkInAddress(), goesOn = isReload && s.at > 0 && withoutTime(link) === withoutTime(s.link);
+    const link = linkInAddress(), goesOn = isReload && s.at > 0 && continues(s.link, link);
     if (link && !goesOn) session.send({ link });
   };
   const write = () => {
     const link = session.state!.link;
-    if (waits || !session.settled || link === linkInAddress()) return;
+    if (!session.settled || link === linkInAddress() || (timer && withoutTime(link) === withoutTime(linkInAddress()))) return;
     history.replaceState(null, '', '#' + link);
-    waits = true;
-    setTimeout(() => {
-      waits = false;
+    timer ||= window.setTimeout(() => {
+      timer = 0;
       write();
     }, pause);
   };

@@ -10,13 +10,15 @@ import { Menu, Question } from './stories.tsx';
 import { Bar } from './strip.tsx';
 import { Tables } from './tables.tsx';
 
-const marks: { [tone: string]: string } = { kept: '✓ All well', waiting: '△ Waiting', allowed: '△ Records lost, as configured', broken: '✕ A guarantee is broken' };
+const marks: { [tone: string]: string } = {
+  kept: '✓ All well', repeated: '△ Records repeated', failed: '△ Sends failed', waiting: '△ Waiting', allowed: '△ Records lost, as configured', broken: '✕ A guarantee is broken',
+};
 
 export function App({ page }: { page: Page }) {
   const { session } = page, s = session.shown;
   const problem = session.trouble || session.refused;
   return <>
-    <a class="skip" href="#table">To the cluster as text</a>
+    <a class="skip" href="#table" onClick={toTable}>To the cluster as text</a>
     <header>
       <div class="run">
         <b>Trial</b> <span>A live Kafka cluster</span>
@@ -28,7 +30,8 @@ export function App({ page }: { page: Page }) {
       <h1 class={(s?.verdict.headline.length ?? 0) > 100 ? 'long' : ''}>{s ? s.verdict.headline : 'The cluster starts.'}</h1>
       {s && <Announce text={s.verdict.headline} />}
     </header>
-    <p id="problem" role="alert">{problem}</p>
+    <p id="problem" role="alert">{problem || (session.replaced && <>Another tab, or a restart of simrun play, has replaced this session. <button type="button" class="link"
+      onClick={() => session.send({ link: session.replaced })}>Restore it</button></>)}</p>
     {s && <>
       <Question page={page} s={s} />
       <main>
@@ -46,6 +49,12 @@ export function App({ page }: { page: Page }) {
       <Menu page={page} s={s} />
     </>}
   </>;
+}
+
+/** Following the link would replace the session in the address. */
+function toTable(e: Event): void {
+  e.preventDefault();
+  document.querySelector<HTMLElement>('#table summary')?.focus();
 }
 
 function facts(s: State): string {

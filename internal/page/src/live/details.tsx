@@ -4,13 +4,13 @@ import { clock, duration, listed, number, plural } from '../lib/text.ts';
 import { addProducer, clientDeeds, extend, nodeDeeds, shareDeeds, stallHeartbeats, type Deed } from './actions.ts';
 import type { Page } from './page.ts';
 import type { Group, Member, Node, Partition, Producer, State } from './protocol.ts';
-import { ackedWords, groupWords, heldBy, memberWords, nodeWords, offsets, partitionWords, producerWords } from './words.ts';
+import { ackedWords, groupWords, heldBy, memberWords, nodeWords, offsets, partitionWords, producerWords, total } from './words.ts';
 
 export function Details({ page, s }: { page: Page; s: State }) {
   const c = page.chosen;
   if (!c) return null;
   const what = inside(page, s);
-  return <section id="details" aria-label={c.name}>
+  return <section id="details" tabIndex={-1} aria-label={c.name}>
     <h2><span class="soft">{c.kind === 'member' ? 'consumer' : c.kind === 'node' ? 'broker' : c.kind} </span>{c.name} <button type="button" class="link close" title="Escape" onClick={() => page.choose()}>Hide</button></h2>
     {what ?? <p class="soft">It is not there at this instant.</p>}
   </section>;
@@ -88,9 +88,8 @@ function ProducerCard({ page, s, p }: { page: Page; s: State; p: Producer }) {
   /** A Kafka producer keeps its acks for life, so a change replaces it by a copy. */
   const withAcks = (label: string, replaces: boolean) => <div class="quick" role="group" aria-label={label}><span class="soft">{label}</span>{['0', '1', 'all'].map((acks) =>
     <button key={acks} type="button" title={waits[acks]} onClick={() => {
-      const { name, line } = addProducer(s, p, acks);
-      if (replaces) page.do(`close ${p.name}`);
-      page.do(line);
+      const { name, line } = addProducer(s, p, acks, replaces ? p.rate : undefined);
+      page.do(replaces ? `close ${p.name}\n${line}` : line);
       page.choose({ kind: 'producer', name });
     }}>acks={acks}</button>)}</div>;
   return <>
@@ -110,6 +109,7 @@ const waits: { [acks: string]: string } = {
 function GroupCard({ page, g }: { page: Page; g: Group }) {
   return <>
     <p class="soft">{groupWords(g).text}. {g.protocol === 'consumer' ? 'New group protocol (KIP-848).' : 'Classic group protocol.'}</p>
+    <Facts of={[['Skipped', total(g, 'skipped') || ''], ['Repeated', total(g, 'repeated') || '']]} />
     <table>
       <thead><tr><th>Partition</th><th>Consumer</th><th class="num">Committed</th><th class="num">Behind</th></tr></thead>
       <tbody>{g.positions.map((p) => <tr key={p.partition}><td>{p.partition}</td>

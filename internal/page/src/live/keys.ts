@@ -1,4 +1,4 @@
-// Keys that work everywhere on the page, except where the reader types text.
+// Keys that work everywhere on the page, except where the reader types text, and double clicks.
 
 import { nodeDeeds } from './actions.ts';
 import type { Page } from './page.ts';
@@ -7,6 +7,10 @@ import type { Page } from './page.ts';
 const deeds: { [key: string]: string[] } = { k: ['Kill', 'Start'], p: ['Resume', 'Pause'], x: ['Reconnect', 'Cut off'], u: ['Unplug', 'Start'] };
 
 export function listen(page: Page): void {
+  // The second half of a double click would repeat an action, or hit the button that has taken its place: Start after Kill.
+  addEventListener('click', (e) => {
+    if (e.detail > 1 && (e.target as Element).closest('#map button, .quick button')) e.stopPropagation();
+  }, true);
   addEventListener('keydown', (e) => {
     const on = e.target as HTMLElement;
     if (e.ctrlKey || e.metaKey || e.altKey || page.menu || /^(INPUT|SELECT|TEXTAREA)$/.test(on.tagName)) return;

@@ -32,7 +32,7 @@ export interface Column {
 export interface Row { node: Node; y: number; h: number; log: number; logHeight: number }
 
 /** Neighbouring partitions with the same owner. */
-export interface Share { owner: string; partitions: string[]; x: number; w: number; lag: number; words: boolean }
+export interface Share { owner: string; partitions: string[]; x: number; w: number; lag: number; skipped: number; words: boolean }
 
 export interface Band {
   group: Group;
@@ -146,9 +146,10 @@ function sharesOf(g: Group, columns: Column[], crowded: boolean): Share[] {
       last.w = c.x + c.w - last.x;
       last.partitions.push(p.partition);
       last.lag += p.lag;
+      last.skipped += p.skipped ?? 0;
       last.words ||= last.w > 60;
     } else {
-      shares.push({ owner: p.owner, partitions: [p.partition], x: c.x, w: c.w, lag: p.lag, words: c.w > 60 });
+      shares.push({ owner: p.owner, partitions: [p.partition], x: c.x, w: c.w, lag: p.lag, skipped: p.skipped ?? 0, words: c.w > 60 });
     }
     before = i;
   });

@@ -167,16 +167,17 @@ function Readers({ page, s, l, b, reads }: { page: Page; s: State; l: Layout; b:
     <div class="name group" role="group" aria-label={`${groupKind(b.group)} ${b.group.name}`} style={place(0, b.y + (l.left ? 4 : 1), l.left ? l.left - 8 : l.width)}>
       <span><span class="soft">Group </span><Pick page={page} kind="group" name={b.group.name} /></span>
       <span class={'say ' + said.tone}>{said.text}</span>
-      <button type="button" class="link" data-do={'consumer ' + b.group.name} onClick={add}>Add a consumer</button>
+      {!b.group.fixed && <button type="button" class="link" data-do={'consumer ' + b.group.name} onClick={add}>Add a consumer</button>}
     </div>
     {b.shares.map((x) => {
-      const trouble = memberTrouble(b.group, x.owner), lag = x.lag > 0 ? number(x.lag) + ' behind' : 'has read all';
+      const trouble = memberTrouble(b.group, x.owner);
+      const lag = [x.lag > 0 && `${number(x.lag)} behind`, x.skipped > 0 && `${number(x.skipped)} skipped`].filter(Boolean).join(', ') || 'has read all';
       // Consumers read from the leader, unless they have found a replica in their rack.
-      const from = reads.get(`${x.partitions[0]} ${x.owner}`), near = from && from !== s.partitions.find((p) => p.name === x.partitions[0])?.leader;
+      const from = reads.get(`${x.partitions[0]} ${x.owner}`), near = s.nodes.some((n) => n.name === from && n.state === 'up');
       return <div key={x.partitions[0]} class={'share' + (x.owner ? '' : ' nobody') + (b.group.state === 'rebalancing' ? ' wait' : '')} style={place(x.x, b.marks + 11, x.w)}>
         {x.owner ? <Pick page={page} kind="member" name={x.owner} text={x.words ? x.owner : x.owner.slice(x.owner.lastIndexOf('-') + 1)} title={`${x.owner}: ${x.partitions.join(', ')}`} />
           : <span class="warn">{x.words ? 'no reader' : '–'}</span>}
-        {x.words && <span class={'say ' + (trouble ? 'bad' : '')}>{trouble ? `${trouble}, ${lag}` : near ? `${lag}, reads from ${from}` : lag}</span>}
+        {x.words && <span class={'say ' + (trouble || x.skipped ? 'bad' : '')}>{trouble ? `${trouble}, ${lag}` : near ? `${lag}, reads from ${from}` : lag}</span>}
       </div>;
     })}
     {b.group.protocol === 'share' && <Sharers page={page} l={l} b={b} />}

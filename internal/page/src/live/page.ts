@@ -1,5 +1,6 @@
 // What the reader has chosen on the page, and what the parts of the page can ask for.
 
+import { keepFocus } from './focus.ts';
 import type { Command } from './protocol.ts';
 import type { Session } from './session.ts';
 
@@ -15,6 +16,7 @@ export class Page {
   /** Cells of logs have room for keys. This changes only when the traffic changes a lot. */
   keys = true;
   private planned = false;
+  private choseAnew = false;
 
   constructor(readonly session: Session, private render: () => void) {}
 
@@ -33,13 +35,15 @@ export class Page {
     requestAnimationFrame(() => {
       this.planned = false;
       this.measure();
-      this.render();
+      keepFocus(this.render, this.choseAnew);
+      this.choseAnew = false;
     });
   }
 
   choose(c?: Choice): void {
     const same = c && this.chosen && c.kind === this.chosen.kind && c.name === this.chosen.name && c.offset === this.chosen.offset;
     this.chosen = same ? undefined : c;
+    this.choseAnew = true;
     this.paint();
   }
 

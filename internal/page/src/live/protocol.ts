@@ -4,7 +4,7 @@
  * the result. A session without a server takes the same commands from postMessage. */
 export interface Command {
   seq?: number; // returned in State.Seq and State.Error
-  do?: string; // an action now, as in a "do" line without its time: "kill n1 for 5s"
+  do?: string; // an action now, as in a "do" line without its time: "kill n1 for 5s". Several lines are one step for Undo
   speed?: number | null; // virtual seconds per second; 0 pauses
   step?: boolean; // pause, and run until the next change that State shows
   goto?: number | null; // µs: go back, or forward as fast as possible; then pause
@@ -54,7 +54,7 @@ export interface State {
 
 /** Verdict is the headline of the page. */
 export interface Verdict {
-  tone: string; // "kept", "waiting" (something cannot make progress), "allowed" (records were lost as configured) or "broken"
+  tone: string; // "kept", "repeated", "failed" (sends), "waiting" (for progress), "allowed" (a loss, as configured) or "broken"
   headline: string; // "n3 is down. Three partitions cannot acknowledge until the controller fences it, in 1.8 s."
   rule: string; // "All guarantees have been kept so far."
 }
@@ -154,6 +154,7 @@ export interface Group {
   protocol: string; // "classic", "consumer" or "share"
   state: string; // at its coordinator: "stable", "rebalancing" or "empty"; or "no coordinator"
   generation: number;
+  fixed?: boolean; // its members are clients of the plan, which no action can copy
   members: Member[];
   positions: Position[]; // one for each partition of its topics
 }
@@ -182,6 +183,9 @@ export interface Position {
   offset: number; // next record to process, or -1 if unknown
   committed: number; // committed offset, or -1 without one
   lag: number; // records below the high watermark that were not processed
+  skipped?: number; // records that the group is past and has not processed
+  lost?: number; // those of them that came after its first position
+  repeated?: number; // records that it has processed more than once
   /** Only of a share group, which has no Owner and no Committed. Its Offset is the start offset: all earlier records are final. */
   readers?: string[]; // the members that fetch from the partition
   records?: Shared[]; // those in flight, and the latest archived ones; by offset

@@ -4,12 +4,19 @@ import type { Command, State, Story } from './protocol.ts';
 import { Past } from './past.ts';
 import type { Transport } from './transport.ts';
 
+const withoutTime = (link: string): string => link.replace(/&at=.*/, '');
+
+/** Whether a link has the story and all actions of another one. */
+export const continues = (link: string, earlier: string): boolean => `${withoutTime(link)}&`.startsWith(`${withoutTime(earlier)}&`);
+
 export class Session {
   /** The newest state. */
   state?: State;
   stories: Story[] = [];
   /** Why the session cannot be reached, or ''. */
   trouble = '';
+  /** The link of the session that this page had until something else replaced it, or ''. */
+  replaced = '';
   private past = new Past();
   /** The instant that the reader drags to. The state of the session is not shown then. */
   private looking?: number;
@@ -47,6 +54,7 @@ export class Session {
   send(c: Command): void {
     // The reader acts on the instant that the page shows.
     if (this.soon) this.go(this.instant);
+    this.replaced = '';
     this.transport.send({ ...c, seq: ++this.seq });
   }
 
@@ -76,8 +84,14 @@ export class Session {
   }
 
   private receive(s: State): void {
-    if (s.stories) this.stories = s.stories;
-    this.seq = Math.max(this.seq, s.seq ?? 0); // another page of this session may have sent commands
+    // Another page may have sent commands. After a new connection it may even be another process.
+    if (s.stories || (s.seq ?? 0) > this.seq) {
+      if (this.state && !continues(s.link, this.state.link)) this.replaced ||= this.state.link;
+      this.stories = s.stories ?? this.stories;
+      this.seq = s.seq ?? 0;
+      this.travels = 0;
+      this.looking = undefined;
+    }
     if (this.travels && (s.seq ?? 0) >= this.travels && !s.busy) {
       this.travels = 0;
       this.looking = undefined;

@@ -3,7 +3,7 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { clock } from '../lib/text.ts';
 import type { Page } from './page.ts';
-import type { State } from './protocol.ts';
+import type { Mark, State } from './protocol.ts';
 
 const speeds = [.01, .1, 1, 10];
 const height = 46, floor = 30;
@@ -70,14 +70,15 @@ function bars(s: State, x: (t: number) => number): string {
   }).join('');
 }
 
-/** Faults and actions. A name is left out where it would cover the one before it. */
+/** Faults and actions. Where two names would cover each other, the longer fault gets its name, because the names stand on its bar. */
 function Marks({ s, x, width }: { s: State; x: (t: number) => number; width: number }) {
-  let free = 0;
-  return <>{s.marks.map((m, i) => {
-    const at = x(m.at), room = m.text.length * 5.8, left = at + room + 6 > width, begin = left ? at - room - 4 : at + 4;
-    const named = m.kind === 'fault' && begin > free;
-    if (named) free = left ? at : at + room + 8;
+  const taken: [number, number][] = [], length = (m: Mark) => (m.until ?? m.at) - m.at;
+  return <>{s.marks.toSorted((a, b) => length(b) - length(a)).map((m, i) => {
+    const at = x(m.at), room = m.text.length * 5.8, begin = at + room + 6 > width ? at - room - 4 : at + 4;
+    const named = m.kind === 'fault' && taken.every(([from, to]) => begin > to || begin + room < from);
+    if (named) taken.push([begin - 4, begin + room + 4]);
     return <g key={i}>
+      <title>{m.text}</title>
       {m.until && <rect x={at} y="0" width={Math.max(1, x(Math.min(m.until, s.end)) - at)} height="3" fill="var(--bad)" />}
       <rect x={at} y={m.kind === 'fault' ? 0 : floor - 7} width="1.5" height={m.kind === 'fault' ? floor : 7} fill={m.kind === 'fault' ? 'var(--bad)' : 'var(--ink)'} />
       {named && <text x={begin} y="12">{m.text}</text>}

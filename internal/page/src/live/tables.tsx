@@ -3,7 +3,7 @@
 import { number } from '../lib/text.ts';
 import { useState } from 'preact/hooks';
 import type { State } from './protocol.ts';
-import { ackedWords, groupWords, heldBy, memberWords, nodeWords, offsets, partitionWords, producerWords } from './words.ts';
+import { ackedWords, groupWords, heldBy, memberWords, nodeWords, offsets, partitionWords, producerWords, total } from './words.ts';
 
 export function Tables({ s }: { s: State }) {
   const [open, setOpen] = useState(false);
@@ -36,6 +36,8 @@ function All({ s }: { s: State }) {
       <Table title={`Records of share group ${g.name}`} head={['Partition', 'Offsets', 'State', 'Holder', 'Deliveries']} rows={g.positions.flatMap((p) =>
         (p.records ?? []).map((r) => [p.partition, offsets(r), r.state, r.holder ?? '', r.deliveries]))} />
     </div>)}
+    <Table title="Records of consumer groups" head={['Group', 'Skipped', 'Processed more than once']} rows={s.groups.filter((g) => g.protocol !== 'share').map((g) =>
+      [g.name, number(total(g, 'skipped')), number(total(g, 'repeated'))])} />
     {s.groups.filter((g) => g.protocol !== 'share').map((g) => <Table key={g.name} title={`Consumer group ${g.name}: ${groupWords(g).text}`} head={['Consumer', 'State', 'Owns', 'Received']} rows={g.members.map((m) =>
       [m.name, memberWords(m), g.positions.filter((p) => p.owner === m.name).map((p) => `${p.partition}, ${number(p.lag)} behind`).join('; ') || 'no partition', number(m.received)])} />)}
   </>;

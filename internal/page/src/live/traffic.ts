@@ -16,7 +16,7 @@ const calm = matchMedia('(prefers-reduced-motion: reduce)');
 interface Dot { m: Moving; start: number; end: number }
 
 export class Traffic {
-  /** The broker that a consumer got a partition from: with replicas in its rack it may be a follower. */
+  /** The follower in its rack from which a consumer got its latest records of a partition; '' for the leader. */
   readonly reads = new Map<string, string>();
   private dots = new Map<number, Dot>();
   private state?: State;
@@ -24,12 +24,12 @@ export class Traffic {
   /** Takes the requests and responses of a new state. now is the time of the browser in ms. */
   update(s: State, now: number): void {
     // After a step back in time the numbers may belong to other requests.
-    if (this.state && s.at < this.state.at) this.dots.clear();
+    if (this.state && s.at < this.state.at) for (const known of [this.dots, this.reads]) known.clear();
     this.state = s;
     const pace = (s.pace || s.speed || 1) * 1e3; // µs of virtual time in a ms
     const present = new Set<number>();
     for (const m of s.moving) {
-      if (m.what === 'deliver') this.reads.set(`${m.partition} ${m.to}`, m.from);
+      if (m.what === 'deliver') this.reads.set(`${m.partition} ${m.to}`, s.partitions.some((p) => p.name === m.partition && p.leader === m.from) ? '' : m.from);
       present.add(m.id);
       const known = this.dots.get(m.id);
       if (known && known.m.arrives === m.arrives) continue;

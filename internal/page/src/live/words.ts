@@ -69,6 +69,9 @@ export const memberWords = (m: Member): string => life(m.state) + (m.outside && 
 
 export const groupKind = (g: Group): string => g.protocol === 'share' ? 'Share group' : 'Consumer group';
 
+/** How many records a group has skipped, or has processed more than once. */
+export const total = (g: Group, of: 'skipped' | 'repeated'): number => g.positions.reduce((n, p) => n + (p[of] ?? 0), 0);
+
 /** The offsets of a range of records. */
 export const offsets = (r: Shared): string => r.first === r.last ? number(r.first) : `${number(r.first)}–${number(r.last)}`;
 

@@ -1,6 +1,6 @@
 // Every change of state as one list, in order: the text table shows it, the keys N and P and the search go along it.
 
-import { number } from '../lib/text.ts';
+import { number, plural } from '../lib/text.ts';
 import { lives, type Run } from './run.ts';
 
 export interface Event {
@@ -87,6 +87,9 @@ function groups(run: Run, add: Add): void {
       const why = x.s === 'expired' ? 'its session expired' : x.s;
       if (x.s === 'replaced') add(x.t, 'group', `the old member id of ${run.name(x.n)} is removed from ${g.name}`, { node: x.n });
       else add(x.t, 'group', `${x.n < 0 ? 'a member' : run.name(x.n)} is removed from ${g.name}${why ? ': ' + why : ''}`, { node: x.n });
+    }
+    for (const [t, part, first, n] of g.skipped ?? []) {
+      add(t, 'group', `${g.name} skips ${plural(n, 'record')} of ${run.partName(part)} that it has not processed, from offset ${number(first)}`, { part, bad: true });
     }
     for (const [from, until, node, part] of g.owned ?? []) {
       add(from, 'group', `${run.name(node)} owns ${run.partName(part)}`, { part, node });

@@ -33,7 +33,7 @@ function steps(run: Run): void {
   if (story.steps.length === 1 && story.steps[0].text === story.headline && !story.should) return; // it would be there twice
   // Those that lead to the wrong act, and the next ones; not one alone is left out.
   const act = Math.max(0, story.steps.findLastIndex((s) => s.at <= story.at)), last = Math.max(act + 3, 5) + 1 >= story.steps.length ? story.steps.length : Math.max(act + 3, 5);
-  const shown = (i: number) => i < last && i >= last - most, count = story.steps.filter((_, i) => shown(i)).length;
+  const first = last - most > 2 ? last - most : 0, shown = (i: number) => i >= first && i < last, count = story.steps.filter((_, i) => shown(i)).length;
   byId('steps').style.setProperty('--columns', String(count > 5 ? Math.ceil(count / 2) : count));
   const items = story.steps.map((s, i) => {
     const act = s.wrong;
@@ -49,7 +49,7 @@ function steps(run: Run): void {
     for (const li of others) li.hidden = false;
     more.remove();
   } }, `Show ${plural(others.length, 'more step')}`);
-  byId('steps').after(more);
+  byId('steps')[first ? 'before' : 'after'](more);
 }
 
 /** The lines of the service that belong to the failure. Two listings leave room for the timeline on the first screen. */

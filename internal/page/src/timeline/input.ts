@@ -70,10 +70,10 @@ function pinch(stage: Stage, touches: Map<number, number>, id: number, x: number
   stage.moved();
 }
 
-/** Keys on the lanes; a key without an entry does what it does elsewhere. */
-export function keys(element: HTMLElement, acts: (key: string) => (() => void) | undefined): void {
-  element.addEventListener('keydown', (e) => {
-    if (e.ctrlKey || e.metaKey || e.altKey) return;
+/** Keys work everywhere, except in a field. Home keeps its usual meaning outside the lanes. */
+export function keys(lanes: HTMLElement, acts: (key: string) => (() => void) | undefined): void {
+  addEventListener('keydown', (e) => {
+    if (e.ctrlKey || e.metaKey || e.altKey || (e.target as Element).matches('input, select') || (e.key === 'Home' && e.target !== lanes)) return;
     const act = acts(e.key.length === 1 ? e.key.toLowerCase() : e.key);
     if (!act) return;
     act();

@@ -219,7 +219,7 @@ export interface Sends {
   client: number[];
   partition: number[];
   offset: number[]; // differences; -1 unknown
-  outcome: number[]; // 0 none, 1 acknowledged, 2 failed, 3 unknown
+  outcome: number[]; // 0 none, 1 acknowledged, 2 failed, 3 unknown, 4 sent with acks=0
   fate: number[]; // 0 in the log at the end, 1 lost, 2 removed by retention or deletion, 3 unknown
   lostBy?: Record<string, number>; // of a lost record: the first leader without it, an index into Partition.Leads
   instance: number[]; // differences; with Counter the id of the record
@@ -254,6 +254,7 @@ export interface Group {
   unsettled: Line[]; // a rebalance began, and why
   gone: Line[]; // a member was removed, and why; replaced: its client has a newer member id
   owned: [number, number, number, number][]; // from, until, client, partition; it ends when the coordinator removes the member
+  skipped?: [number, number, number, number][]; // at, partition, first offset, count: records that it moved past and never processed
 }
 
 /** Generation is a generation of a group: when it began, and when its assignment was stored (0: never). */

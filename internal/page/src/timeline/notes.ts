@@ -3,20 +3,7 @@
 
 import { font } from '../lib/pen.ts';
 import { tone } from '../lib/tone.ts';
-import type { Scene } from './scene.ts';
-
-export interface Note {
-  /** What it says: the first text that fits. */
-  texts: string[];
-  /** Where it may begin, at the height of its middle. With until it may move to the right as long as it ends before that. */
-  spots: { x: number; y: number; until?: number }[];
-  /** The lower, the more important: 0 stands where it is. */
-  rank: number;
-  colour?: string;
-  font?: string;
-  /** The colour behind the letters; none for a text on a coloured bar. */
-  behind?: string;
-}
+import type { Note, Scene } from './scene.ts';
 
 interface Box { x: number; y: number; w: number; h: number }
 

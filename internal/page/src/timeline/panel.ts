@@ -7,7 +7,7 @@ import { brokerVariable } from '../lib/tone.ts';
 import type { Event } from './events.ts';
 import { chartAt, chartWords } from './lanes/charts.ts';
 import { alarming, outputOf, undated } from './lanes/output.ts';
-import { areOperations, requestEnds, requestsOf, requestsTitle } from './lanes/requests.ts';
+import { requestEnds, requestsOf, requestsTitle } from './lanes/requests.ts';
 import { roleOf } from './lanes/partitions.ts';
 import { lifeOf } from './record.ts';
 import { aboutTxns, committedAt, endAt, leadAt, lives, metaAt, replicaOf, stableAt, unstable, type Part } from './run.ts';
@@ -24,9 +24,9 @@ export const jump = (t: number): string => `#t=${(t / 1e6).toFixed(6)}`;
 
 export function panel(view: View, events: Event[], acts: PanelActs): void {
   const { run } = view, { story } = run.doc, life = view.record >= 0 && record(view, acts), kids: Child[] = [instant(view), view.chosen && life, charts(view)];
-  const replicas = replicaTable(view), focused = document.activeElement?.closest('#panel') && document.activeElement.id;
+  const replicas = replicaTable(view), focused = document.activeElement?.closest('#panel :is(a, button)');
   const asked = requests(view);
-  if (areOperations(run)) kids.push(asked);
+  if (run.hasOperations) kids.push(asked);
   if (view.groupFirst) kids.push(members(view));
   kids.push(...output(view));
   if (!view.groupFirst || run.parts[story.partition]?.internal) kids.push(replicas);
@@ -35,7 +35,9 @@ export function panel(view: View, events: Event[], acts: PanelActs): void {
   kids.push(life, partitions(view), lately(view, events));
   byId('panel').replaceChildren();
   add(byId('panel'), ...new Set(kids)); // a section stands at its first place
-  if (focused) document.getElementById(focused)?.focus({ preventScroll: true });
+  if (!focused) return;
+  const same = [...byId('panel').querySelectorAll<HTMLElement>('a, button')].find((e) => e.isEqualNode(focused));
+  (same ?? byId('stage')).focus({ preventScroll: true });
 }
 
 const entry = (t: number, text: string, bad = false) =>
@@ -152,7 +154,7 @@ function requests(view: View): Child {
   const { run } = view, all = requestsOf(view);
   if (!all.length) return null;
   // The last ones before the wrong act, two after it, and the wrong ones wherever they are.
-  const act = all.findLastIndex((q) => q.t <= run.doc.story.at), shown = all.filter((q, i) => q.wrong || areOperations(run) || (i > act - 4 && i <= act + 2));
+  const act = all.findLastIndex((q) => q.t <= run.doc.story.at), shown = all.filter((q, i) => q.wrong || run.hasOperations || (i > act - 4 && i <= act + 2));
   return el('section', { id: 'requests' }, el('h2', {}, requestsTitle(run)), el('ol', { class: 'life' }, shown.map((q) =>
     el('li', {}, el('a', { href: jump(q.t), class: q.wrong ? 'bad' : undefined }, el('time', {}, clock(q.t)), el('span', {},
       el('b', {}, `${q.wrong ? '✕ ' : ''}${requestEnds(run, q)} ${q.api}`), q.s ? ' ' + q.s : '', el('br'), q.took < 0 ? 'no response' : `answer after ${duration(q.took)}${q.result ? ': ' + q.result : ''}`))))));

@@ -17,8 +17,8 @@ import { requests } from './lanes/requests.ts';
 import { steps } from './lanes/steps.ts';
 import { trail } from './lanes/trail.ts';
 import { settle } from './notes.ts';
-import { drawGutter, gutterOf, layout, narrow, top, type Kind, type Layout, type Row } from './rows.ts';
-import type { Scene } from './scene.ts';
+import { drawGutter, gutterOf, layout, narrow, top, type Layout } from './rows.ts';
+import type { Kind, Row, Scene } from './scene.ts';
 import type { View } from './view.ts';
 
 const gap = 18; // between the run and the close-up

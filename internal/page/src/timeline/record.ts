@@ -24,7 +24,7 @@ function findLife(run: Run, i: number): Moment[] {
   const s = run.sent, p = run.parts[s.partition[i]], offset = s.offset[i], client = s.client[i];
   const life: Moment[] = [{ t: s.t[i], text: `${run.name(client)} sends it to ${run.partName(s.partition[i])}`, lane: 'client', node: client }];
   if (s.took[i] >= 0) {
-    const how = ['has no answer', 'receives the acknowledgement', 'is told that it failed', 'does not know whether it was stored'][s.outcome[i]];
+    const how = ['has no answer', 'receives the acknowledgement', 'is told that it failed', 'does not know whether it was stored', 'has sent it, and waits for no response (acks=0)'][s.outcome[i]];
     const acks = run.doc.nodes[client].acks;
     life.push({ t: s.t[i] + s.took[i], text: `${run.name(client)} ${how}${s.outcome[i] === acknowledged && acks ? ` (acks=${acks})` : ''}`, lane: 'client', node: client });
   }

@@ -5,24 +5,10 @@ import { number } from '../lib/text.ts';
 import { tone } from '../lib/tone.ts';
 import { placeFaults, placeViolations } from './lanes/faults.ts';
 import { outputOf } from './lanes/output.ts';
-import { areOperations, placeRequests } from './lanes/requests.ts';
+import { placeRequests } from './lanes/requests.ts';
 import type { Run } from './run.ts';
-import type { Scene } from './scene.ts';
+import type { Kind, Row, Scene } from './scene.ts';
 import type { View } from './view.ts';
-
-export type Kind = 'head' | 'more' | 'violations' | 'faults' | 'broker' | 'controller' | 'offsets' | 'replica' | 'requests' | 'partition' | 'producer' | 'consumer' | 'generations' | 'member' | 'service' | 'output' | 'chart';
-
-export interface Row {
-  kind: Kind;
-  y: number;
-  h: number;
-  title: string;
-  node: number;
-  part: number;
-  group: number;
-  chart: number;
-  text: string;
-}
 
 export interface Layout { rows: Row[]; height: number; gutter: number }
 
@@ -48,7 +34,7 @@ export function layout(view: View, scenes: Scene[], width: number, room: number)
   brokers(view, list);
   view.run.doc.charts?.forEach((c, chart) => list.add('chart', 36, c.title, { chart }, 8));
   if (groupFirst) groups(view, list, (g) => g === view.run.doc.story.group);
-  const requests = () => list.add('requests', placeRequests(scenes) * 13, areOperations(view.run) ? 'Operations' : 'Requests', {}, 12), { tellsLoss } = view.run;
+  const requests = () => list.add('requests', placeRequests(scenes) * 13, view.run.hasOperations ? 'Operations' : 'Requests', {}, 12), { tellsLoss } = view.run;
   if (tellsLoss) openPartition(view, list); else requests();
   services(view, list);
   if (!tellsLoss) openPartition(view, list);

@@ -55,7 +55,7 @@ export class Run {
   readonly brokers: number[] = [];
   readonly clients: number[] = [];
   readonly services: number[] = [];
-  /** Indexes of acknowledged records that were lost. */
+  /** Indexes of the records that were lost without an error. */
   readonly gone: number[] = [];
 
   constructor(readonly doc: Doc) {
@@ -113,6 +113,9 @@ export class Run {
     const { tone, count, record } = this.doc.story;
     return tone === 'allowed' || count > 0 || this.sent.fate[record] === lost;
   }
+
+  /** Whether the requests are the conflicting operations of a history that is not linearizable. */
+  get hasOperations(): boolean { return this.doc.requests[0]?.to < 0; }
 
   /** Does the story speak of something? Then the page shows its values. */
   concerns(what: RegExp): boolean {

@@ -3,10 +3,35 @@
 import type { TimeAxis } from '../lib/axis.ts';
 import { font, type Pen } from '../lib/pen.ts';
 import { tone } from '../lib/tone.ts';
-import type { Note } from './notes.ts';
-import type { Row } from './rows.ts';
 import type { Run } from './run.ts';
 import type { View } from './view.ts';
+
+export type Kind = 'head' | 'more' | 'violations' | 'faults' | 'broker' | 'controller' | 'offsets' | 'replica' | 'requests' | 'partition' | 'producer' | 'consumer' | 'generations' | 'member' | 'service' | 'output' | 'chart';
+
+export interface Row {
+  kind: Kind;
+  y: number;
+  h: number;
+  title: string;
+  node: number;
+  part: number;
+  group: number;
+  chart: number;
+  text: string;
+}
+
+export interface Note {
+  /** What it says: the first text that fits. */
+  texts: string[];
+  /** Where it may begin, at the height of its middle. With until it may move to the right as long as it ends before that. */
+  spots: { x: number; y: number; until?: number }[];
+  /** The lower, the more important: 0 stands where it is. */
+  rank: number;
+  colour?: string;
+  font?: string;
+  /** The colour behind the letters; none for a text on a coloured bar. */
+  behind?: string;
+}
 
 export interface Scene {
   run: Run;

@@ -22,7 +22,7 @@ export function table(view: View, events: Event[], rows = first): void {
     doc.requests.length ? el('h2', {}, requestsTitle(run)) : null,
     doc.requests.length ? grid(['Instant', 'Request and response', 'Fields'], doc.requests.map((q) => [el('a', { href: jump(q.t) }, clock(q.t, 6)), requestWords(run, q), q.s]), doc.requests.map((q) => q.wrong === true)) : null,
     run.sent.t.length ? el('h2', {}, 'What producers sent') : null,
-    run.sent.t.length && grid(['Producer', 'Partition', 'Sent', 'Acknowledged', 'Lost after that', 'Lost offsets'], sends(view)),
+    run.sent.t.length && grid(['Producer', 'Partition', 'Sent', 'Acknowledged', 'Lost', 'Lost offsets'], sends(view)),
     doc.effects.length ? fold(`${plural(doc.effects.length, 'service output')}`, lines(view, doc.effects)) : null,
     doc.violations.length ? fold(`${plural(doc.violations.length, 'violation')} that checkers reported`, el('ol', {}, doc.violations.map((v) => el('li', {}, `${v.rule} at ${clock(v.at, 6)}: ${v.reason}`)))) : null,
     doc.allowed.length ? fold('Losses that Kafka allows', el('ul', {}, doc.allowed.map((s) => el('li', {}, s)))) : null,
@@ -63,9 +63,10 @@ function sends(view: View): string[][] {
     if (s.outcome[i] === acknowledged) v.acked++;
     if (s.fate[i] !== lost) continue;
     v.lost++;
+    if (s.offset[i] < 0) continue; // it has never reached a log
     v.from = Math.min(v.from, s.offset[i]);
     v.to = Math.max(v.to, s.offset[i]);
   }
   return [...totals.values()].filter((v) => (only < 0 || v.part === only) && (client < 0 || v.client === client)).sort((a, b) => a.client - b.client || a.part - b.part)
-    .map((v) => [run.name(v.client), v.part < 0 ? '–' : run.partName(v.part), number(v.sent), number(v.acked), number(v.lost), v.lost ? `${number(v.from)} to ${number(v.to)}` : '–']);
+    .map((v) => [run.name(v.client), v.part < 0 ? '–' : run.partName(v.part), number(v.sent), number(v.acked), number(v.lost), v.to >= 0 ? `${number(v.from)} to ${number(v.to)}` : '–']);
 }

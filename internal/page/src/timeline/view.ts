@@ -1,7 +1,6 @@
 // The part of the run that is shown, and what the reader has chosen.
 
 import { TimeAxis } from '../lib/axis.ts';
-import { areOperations } from './lanes/requests.ts';
 import type { Run } from './run.ts';
 
 export class View {
@@ -33,7 +32,7 @@ export class View {
     this.axis.show(...causeSpan(run));
     this.near.show(...closeSpan(run, this.at));
     // A loss is an area in the chart, and shows best as a whole.
-    this.closeUp = story.tone === 'broken' && !run.tellsLoss && !run.doc.run.outside && !areOperations(run) && this.near.length < this.axis.length / 4;
+    this.closeUp = story.tone === 'broken' && !run.tellsLoss && !run.doc.run.outside && !run.hasOperations && this.near.length < this.axis.length / 4;
   }
 
   /** The instant whose state is shown. */

@@ -1,38 +1,8 @@
 // The live page in a browser. tests/platforms/browsers sets LIVE to the address of simrun play, or of the static site.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { open as openPage } from '../browser.mjs';
-import { shared } from '../shared.mjs';
+import { act, open, pick, shows, table, timelineOf } from './live-page.mjs';
 import { large } from './plans.mjs';
-
-/** Opens a link, and waits until the session has reached its instant. */
-async function open(t, link, view) {
-  const { page, done } = await openPage(await shared(), `${process.env.LIVE}#${link}`, view), at = /at=([\d.]+)s&paused/.exec(link)?.[1];
-  t.after(done);
-  await page.waitForURL(/seed=|plan=.*%0A/); // the address is the session's own
-  if (at) await shows(page, '#panel section', `${Number(at).toFixed(3)} s paused`);
-  return page;
-}
-
-const shows = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
-const pick = (page, what) => page.locator(`[data-pick="${what}"]`).first().click();
-const act = async (page, line) => {
-  await page.fill('#action input', line);
-  await page.keyboard.press('Enter');
-};
-
-/** The rows of a table of "The cluster as text". */
-async function table(page, caption) {
-  if (!await page.locator('#table table').count()) await page.click('#table summary');
-  await shows(page, '#table caption', caption);
-  return page.locator('#table table', { has: page.locator('caption', { hasText: caption }) }).locator('tbody tr').evaluateAll((rows) => rows.map((r) => [...r.cells].map((c) => c.textContent)));
-}
-
-async function timelineOf(page) {
-  const [tab] = await Promise.all([page.waitForEvent('popup'), page.getByText('Open the timeline').click()]);
-  await shows(tab, '#table', 'The run as text');
-  return tab;
-}
 
 test('the mouse and the keyboard control a session', async (t) => {
   const page = await open(t, 'story=cluster&at=2s');
@@ -93,8 +63,11 @@ test('a group has the members and owners of its coordinator, as the timeline of 
 test('the lesson on acks shows what each producer has lost, and copies or changes a producer', async (t) => {
   const page = await open(t, 'story=acks&at=30s&paused'), [clicks, logs, orders] = await table(page, 'Producers');
   assert.deepEqual([clicks[3], clicks[4] > 0, logs[4] > 0, orders[4]], ['–', true, true, '0']);
-  const tab = await timelineOf(page), lost = await tab.locator('#table table', { hasText: 'Lost after that' }).locator('tbody tr td:nth-child(5)').allTextContents();
+  const tab = await timelineOf(page), lost = await tab.locator('#table table', { hasText: 'Lost offsets' }).locator('tbody tr td:nth-child(5)').allTextContents();
   assert.deepEqual(lost, [clicks[4], logs[4], orders[4]], 'the final read');
+  const [ofClicks] = await tab.locator('#table table', { hasText: 'Lost offsets' }).locator('tbody tr').allInnerTexts();
+  assert.match(ofClicks, /^clicks\tevents-0\t300\t0\t\d+\t\d+ to \d+$/, 'acks=0 has no acknowledgements');
+  assert.deepEqual(await page.locator('#strip text:not(.soft)').allTextContents(), await page.locator('#strip title', { hasText: 'power' }).allTextContents());
 
   await page.goto(`${process.env.LIVE}#story=cluster&at=2s&paused`);
   await pick(page, 'producer shop');
@@ -124,6 +97,35 @@ test('a reload, a shared address and a saved plan restore the session', async (t
   await shows(page, 'h1', 'no partition has a leader');
   await page.goto(`${process.env.LIVE}#story=none`);
   await shows(page, '#problem', 'there is no story none');
+});
+
+test('a double click acts once, Undo restores a changed producer, and the keyboard keeps its place', async (t) => {
+  const page = await open(t, 'story=cluster&do=1.5s+set+shop+rate=0&at=2s&paused'), focused = (selector) => page.locator(`${selector}:focus`).waitFor();
+  await page.locator('[data-do="kill n3"]').dblclick({ delay: 100 });
+  await focused('[data-do="start n3"]');
+  await pick(page, 'producer shop');
+  await focused('#details');
+  await page.getByRole('group', { name: 'Change to' }).getByText('acks=0').dblclick();
+  await shows(page, '.lines', /kill n3.*close shop.*producer shop-1 topic=orders rate=0[^:]*$/);
+  assert.equal(await page.innerText('#problem'), '');
+  await page.keyboard.press('Escape');
+  await focused('[data-pick="producer shop"]');
+  await page.getByRole('button', { name: 'Undo' }).click();
+  await page.waitForURL(/kill\+n3&at=2s&paused$/);
+  await page.locator('.skip').press('Enter');
+  await focused('#table summary');
+  assert.match(page.url(), /kill\+n3&at=2s&paused$/);
+});
+
+test('an action is in the address at once, and another tab does not erase it', async (t) => {
+  const page = await open(t, 'story=cluster&at=2s');
+  await page.locator('[data-do="kill n3"]').click();
+  await shows(page, 'h1', 'n3 is down');
+  assert.match(page.url(), /kill\+n3/);
+  if (await page.locator('html[data-worker]').count()) return; // each tab has its own session
+  await open(t, 'story=cluster&at=1s&paused');
+  await page.getByRole('alert').getByText('Restore it').click();
+  await shows(page, 'h1', 'n3 is down');
 });
 
 test('a mistyped fault gets an error, and keys are text', async (t) => {

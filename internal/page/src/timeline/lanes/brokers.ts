@@ -3,9 +3,8 @@
 import { font } from '../../lib/pen.ts';
 import { brokerColour, tone } from '../../lib/tone.ts';
 import { beside } from '../notes.ts';
-import type { Row } from '../rows.ts';
 import { lives, pieces } from '../run.ts';
-import { bar, type Scene } from '../scene.ts';
+import { bar, type Row, type Scene } from '../scene.ts';
 
 export function broker(s: Scene, r: Row): void {
   const { run, axis, pen } = s, node = run.doc.nodes[r.node], colour = brokerColour(r.node), mid = r.y + r.h / 2;

@@ -4,8 +4,7 @@ import { small } from '../../lib/pen.ts';
 import { duration, plural } from '../../lib/text.ts';
 import { tone } from '../../lib/tone.ts';
 import type { Chart } from '../model.ts';
-import type { Row } from '../rows.ts';
-import type { Scene } from '../scene.ts';
+import type { Row, Scene } from '../scene.ts';
 import { stairs } from './stairs.ts';
 
 export const chartAt = (c: Chart, t: number): number | undefined => c.values[Math.floor(t / c.step)];

@@ -5,9 +5,8 @@ import { duration } from '../../lib/text.ts';
 import { tone } from '../../lib/tone.ts';
 import type { Effect } from '../model.ts';
 import { beside } from '../notes.ts';
-import type { Row } from '../rows.ts';
 import { acknowledged, lives, lost, pieces, type Run } from '../run.ts';
-import { bar, type Scene } from '../scene.ts';
+import { bar, type Row, type Scene } from '../scene.ts';
 
 /** Fewer records than this are drawn one by one. */
 const few = 160;

@@ -4,9 +4,8 @@ import { bold, crisp, font } from '../../lib/pen.ts';
 import { plural } from '../../lib/text.ts';
 import { tone } from '../../lib/tone.ts';
 import type { Fault, Violation } from '../model.ts';
-import type { Row } from '../rows.ts';
 import type { Run } from '../run.ts';
-import { clientRow, linesOf, pack, type Scene } from '../scene.ts';
+import { clientRow, linesOf, pack, type Row, type Scene } from '../scene.ts';
 
 /** A fault in few words: "kill n1". */
 export function faultWords(run: Run, f: Fault): string {

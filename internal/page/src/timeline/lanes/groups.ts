@@ -5,9 +5,8 @@ import { number, plural } from '../../lib/text.ts';
 import { tone } from '../../lib/tone.ts';
 import type { Group } from '../model.ts';
 import { beside } from '../notes.ts';
-import type { Row } from '../rows.ts';
 import { acknowledged, type Run } from '../run.ts';
-import { bar, type Scene } from '../scene.ts';
+import { bar, type Row, type Scene } from '../scene.ts';
 import { alive, deaths, effects, transactions } from './clients.ts';
 
 export function generations(s: Scene, r: Row): void {

@@ -3,9 +3,8 @@
 import { bold, font } from '../../lib/pen.ts';
 import { number } from '../../lib/text.ts';
 import { brokerColour, tone } from '../../lib/tone.ts';
-import type { Row } from '../rows.ts';
 import { endAt, highAt, leadAt, type Part } from '../run.ts';
-import type { Scene } from '../scene.ts';
+import type { Row, Scene } from '../scene.ts';
 
 /** Names the log ends, at the instant in view at which they are furthest apart. */
 export function lineNames(s: Scene, r: Row, p: Part, y: (v: number) => number): void {

@@ -3,9 +3,8 @@
 import { small } from '../../lib/pen.ts';
 import { upTo } from '../../lib/series.ts';
 import { tone } from '../../lib/tone.ts';
-import type { Row } from '../rows.ts';
 import type { Run } from '../run.ts';
-import type { Scene } from '../scene.ts';
+import type { Row, Scene } from '../scene.ts';
 
 /** The lines of a machine, as columns. */
 export interface Output { t: number[]; s: string[] }

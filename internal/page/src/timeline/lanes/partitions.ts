@@ -4,9 +4,8 @@ import { font, small } from '../../lib/pen.ts';
 import { brokerColour, tone } from '../../lib/tone.ts';
 import type { Meta } from '../model.ts';
 import { beside } from '../notes.ts';
-import type { Row } from '../rows.ts';
 import type { Part, Run } from '../run.ts';
-import { bar, type Scene } from '../scene.ts';
+import { bar, type Row, type Scene } from '../scene.ts';
 
 /** A partition in one line. */
 export function partition(s: Scene, r: Row): void {

@@ -5,9 +5,8 @@ import { upTo } from '../../lib/series.ts';
 import { duration, plural } from '../../lib/text.ts';
 import { tone } from '../../lib/tone.ts';
 import { beside } from '../notes.ts';
-import type { Row } from '../rows.ts';
 import { acknowledged, endAt, metaAt, replicaOf, type Part } from '../run.ts';
-import type { Scene } from '../scene.ts';
+import type { Row, Scene } from '../scene.ts';
 import { stairs } from './stairs.ts';
 
 type Height = (offset: number) => number;
@@ -19,7 +18,7 @@ function terms(s: Scene, p: Part): [number, number, number][] {
 }
 
 /** What came while nobody read: the area between what was read and the log end. */
-export function backlog(s: Scene, _: Row, p: Part, y: Height): void {
+export function backlog(s: Scene, r: Row, p: Part, y: Height): void {
   const { run, axis, pen } = s, { reads } = run, owned = terms(s, p);
   owned.forEach(([since], i) => {
     const free = Math.max(0, ...owned.slice(0, i).map((o) => o[1]));
@@ -35,7 +34,7 @@ export function backlog(s: Scene, _: Row, p: Part, y: Height): void {
     pen.area(shape, pen.hatch(tone.warn, 6), .6);
     const f = font(12, 650), right = Math.min(axis.right, axis.x(since)) - 10;
     const texts = [`nobody reads for ${duration(since - free)}, ${plural(came, 'record waits', 'records wait')}`, `${plural(came, 'record waits', 'records wait')}`].filter((q) => right - pen.width(q, f) > left);
-    if (texts.length) s.notes.push({ texts, spots: [.3, .6, .1].map((h) => ({ x: right - pen.width(texts[0], f), y: y(read + came * h), until: right })), rank: 3, colour: tone.warn, font: f, behind: tone.paper });
+    if (texts.length) s.notes.push({ texts, spots: [.3, .6, .1].map((h) => ({ x: right - pen.width(texts[0], f), y: Math.min(r.y + r.h - 8, Math.max(r.y + 8, y(read + came * h))), until: right })), rank: 3, colour: tone.warn, font: f, behind: tone.paper });
   });
 }
 

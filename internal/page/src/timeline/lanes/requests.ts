@@ -3,9 +3,8 @@
 import { font } from '../../lib/pen.ts';
 import { tone } from '../../lib/tone.ts';
 import type { Request } from '../model.ts';
-import type { Row } from '../rows.ts';
 import type { Run } from '../run.ts';
-import { linesOf, pack, type Scene } from '../scene.ts';
+import { linesOf, pack, type Row, type Scene } from '../scene.ts';
 import type { View } from '../view.ts';
 
 const plain = font(10.5), strong = font(10.5, 650);
@@ -15,9 +14,6 @@ const forOffsets = /^(Txn)?Offset(Commit|Fetch)$|^ListOffsets$/;
 
 /** Who asked whom. An operation of a store's client names no server. */
 export const requestEnds = (run: Run, q: Request): string => run.name(q.from) + (q.to < 0 ? ':' : ` → ${run.name(q.to)}`);
-
-/** Whether the requests are the conflicting operations of a history that is not linearizable. */
-export const areOperations = (run: Run): boolean => run.doc.requests[0]?.to < 0;
 
 /** What was asked, and what came back; in short only the first part of that. */
 export function requestWords(run: Run, q: Request, short = false): string {
@@ -35,7 +31,7 @@ function wordsAt(s: Scene, q: Request): { text: string; x: number; w: number } {
 }
 
 /** What the list of requests is called. */
-export const requestsTitle = (run: Run): string => areOperations(run) ? 'Conflicting operations' : `Requests around the ${run.doc.story.tone === 'allowed' ? 'loss' : 'failure'}`;
+export const requestsTitle = (run: Run): string => run.hasOperations ? 'Conflicting operations' : `Requests around the ${run.doc.story.tone === 'allowed' ? 'loss' : 'failure'}`;
 
 /** The requests that matter for the story: brokers that fetch from each other say nothing about a group. */
 export function requestsOf(view: View): Request[] {

@@ -3,8 +3,7 @@
 import { bold, crisp } from '../../lib/pen.ts';
 import { tone } from '../../lib/tone.ts';
 import type { Step } from '../model.ts';
-import type { Row } from '../rows.ts';
-import type { Scene } from '../scene.ts';
+import type { Row, Scene } from '../scene.ts';
 
 /** Where the numbers stand. */
 const stepY = 27;

@@ -4,8 +4,7 @@ import { font } from '../../lib/pen.ts';
 import { number } from '../../lib/text.ts';
 import { brokerColour, tone } from '../../lib/tone.ts';
 import { lifeOf, type Moment } from '../record.ts';
-import type { Row } from '../rows.ts';
-import { clientRow, type Scene } from '../scene.ts';
+import { clientRow, type Row, type Scene } from '../scene.ts';
 import { heightOf } from './offsets.ts';
 
 export function trail(s: Scene, rows: Row[]): void {
