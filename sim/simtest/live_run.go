@@ -105,7 +105,7 @@ func (fn liveFunction) Play(tb testing.TB, r *testrun.Test, a testrun.Attempt, h
 	if h.Note != nil {
 		cfg.OnRealDial = func(address string) { h.Note(testrun.Note{Kind: testrun.NoteOutside, Text: address}) }
 	}
-	c := &live{Cluster: newCluster(r, a, h), overtime: newOvertime(a.Spared), hasFiles: sync.OnceValue(hasFiles)}
+	c := &live{Cluster: newCluster(r, a, h), hasFiles: sync.OnceValue(hasFiles)}
 	c.scheduler, c.live, c.noDeadline = c, c, noDeadline
 	cfg.OnOverdue, cfg.OnEnd = c.noteOverdue, c.noteEnd
 	if c.probe = sharedmem.NewProbe(r.Code, a.Probe); c.probe != nil && c.probe.Erasure != nil { // also a run that fails reports them
@@ -116,7 +116,7 @@ func (fn liveFunction) Play(tb testing.TB, r *testrun.Test, a testrun.Attempt, h
 			h.Done(testrun.FailedWith("config", 0, err.Error()))
 			return
 		}
-		c.b, c.halted = b, make(chan struct{})
+		c.b, c.halted, c.overtime = b, make(chan struct{}), newOvertime(a.Spared) // a wait for a channel from outside the bubble would stop its clock
 		c.ctx, c.cancel = context.WithCancel(b.Context())
 		c.rng = rand.New(&lockedSource{src: rand.NewPCG(a.Plan.Seed, 1)})
 		_ = b.Do(func(s *cluster.Stage) {
