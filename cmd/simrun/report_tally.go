@@ -160,7 +160,8 @@ func (t *tally) durabilityLines() (l report.Lines) {
 		return nil
 	}
 	if t.copies > 0 && t.failed == 0 {
-		l.Add("margin", "every acknowledged record was on at least "+times(t.copies, "broker")+" that could become leader, except during crash recovery")
+		l.Add("margin", "even at the worst moment, each acknowledged record was still on at least "+times(t.copies, "broker")+
+			" that could become leader (1 is enough; crash recovery is not counted)")
 	}
 	if t.outside > 0 {
 		l.Add("note", "losses do not count in "+times(t.outside, "run")+" in which two crashes overlapped")

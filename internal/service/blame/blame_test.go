@@ -319,3 +319,23 @@ func TestTheLastCommitIsAMarkUnlessACommitHasJustBeenSent(t *testing.T) {
 		}
 	}
 }
+
+func TestAnExceptionThatALibrarySwallowedBeforeAStallIsShown(t *testing.T) {
+	for name, c := range map[string]struct {
+		play func(*scene)
+		want string
+	}{
+		"for the previous record": {func(s *scene) { s.escape(15, 4, 6, "task"); s.call(16, 9, 2, "consumer.commit") }, "exception:4"},
+		"in a run without faults": {func(s *scene) { s.CalmTo = 0; s.escape(15, 4, 6, "task"); s.call(16, 9, 2, "consumer.commit") }, "exception:4"},
+		"after the last commit":   {func(s *scene) { s.call(14, 9, 2, "consumer.commit"); s.escape(15, 4, -1, "call") }, "exception:4"},
+		"the work went on":        {func(s *scene) { s.escape(15, 4, 2, "call"); s.call(16, 9, 3, "consumer.commit") }, ""},
+		"healthy records meet it": {func(s *scene) { s.escape(2, 4, 1, "call"); s.escape(15, 4, 6, "call") }, ""},
+	} {
+		s := newScene()
+		s.trail.Release, s.trail.Kept = nil, true
+		c.play(s)
+		if got, text := describe(s.Story(s.trail), Project{}); got != c.want {
+			t.Errorf("%s: got %q (%s), want %q", name, got, text, c.want)
+		}
+	}
+}

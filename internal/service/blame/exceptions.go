@@ -199,7 +199,7 @@ func (x *inquiry) kept() []Finding {
 	}
 	switch e := x.exception(x.Machine, x.From, x.To); {
 	case e == nil || x.Tried > e.At+longestBackOff:
-		return nil
+		return x.swallowed()
 	case e.Kind == program.Caught:
 		f := x.caught(e, "last-exception", "caught %s, the last exception for this record")
 		f.Failed = x.Tried <= e.At && e.At+longestBackOff < x.Now
@@ -207,6 +207,27 @@ func (x *inquiry) kept() []Finding {
 	default:
 		return []Finding{x.uncaught(x.outermost(e))}
 	}
+}
+
+// swallowed finds the last exception that passed through the user's callback into a library before the work stopped. It may have hit an
+// earlier record, even after that one's output, and so have skipped the step that lets the next one come.
+func (x *inquiry) swallowed() []Finding {
+	events := x.between(x.Machine, x.Machines[x.Machine].Started, forever)
+	commit := last(events, func(e *program.CodeEvent) bool { return callsKafka(e, commits) || callsKafka(e, marks) })
+	escaped := latest(xslices.Filter(events, func(e *program.CodeEvent) bool {
+		return hasError(e) && e.Kind == program.Uncaught && e.Ends != "process" && x.Tried <= e.At
+	}))
+	isUnusual := func(e *program.CodeEvent) bool { return x.CalmTo == 0 || !x.routine(e) }
+	e := cmp.Or(last(escaped, func(e *program.CodeEvent) bool {
+		r := e.Record
+		return r != nil && r.Topic == x.Record.Topic && int(r.Partition) == x.Record.Partition && r.Offset == x.Record.Offset-1 && isUnusual(e)
+	}), last(escaped, func(e *program.CodeEvent) bool { return (commit == nil || commit.At <= e.At) && isUnusual(e) }))
+	if e == nil {
+		return nil
+	}
+	f := x.uncaught(e)
+	f.OnlyShown = true
+	return []Finding{f}
 }
 
 // retriesForever finds a handler that still catches the same exception for the same record, while the machine does nothing else.
@@ -345,7 +366,7 @@ var endings = map[string]string{"process": "crashed %s", "thread": "killed a thr
 
 func (x *inquiry) uncaught(e *program.CodeEvent) Finding {
 	did := fmt.Sprintf(cmp.Or(endings[e.Ends], endings["call"]), e.Machine)
-	return Finding{Machine: e.Machine, Code: "uncaught-exception",
+	return Finding{Machine: e.Machine, Code: uncaughtException,
 		Text: fmt.Sprintf("at %s an uncaught %s %s%s", promise.When(e.At), e.Error.Type, did, x.message(e)), Places: places(Exception, origin(e))}
 }
 

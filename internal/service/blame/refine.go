@@ -10,6 +10,9 @@ import (
 // endlessRetry is the code of the finding that a handler still catches one error for one record.
 const endlessRetry = "endless-retry"
 
+// uncaughtException is the code of the finding that an exception has left the user's code.
+const uncaughtException = "uncaught-exception"
+
 // Explain returns the findings for a failure, and corrects its cause by what they show.
 func (r *Run) Explain(failure *promise.Failure) []Finding {
 	shown := r.Story(failure.Trail())
@@ -19,7 +22,9 @@ func (r *Run) Explain(failure *promise.Failure) []Finding {
 	refine(failure, shown)
 	shown = r.withMarker(failure, shown)
 	for i, f := range shown {
-		shown[i].Aside = f.Weak || !failure.Explanation().Involves(f.Machine, f.line())
+		// A library may swallow such an exception, so that nothing else tells why the work has stopped.
+		mayStall := f.Code == uncaughtException && failure.Explanation().Waits
+		shown[i].Aside = f.Weak || !mayStall && !failure.Explanation().Involves(f.Machine, f.line())
 	}
 	return shown
 }

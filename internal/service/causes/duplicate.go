@@ -185,8 +185,13 @@ func (t *timeline) twice(r ledger.Record, x *ledger.Redelivery, second ledger.Ef
 	}
 	// Two copies explain two effects, even if one fetch has returned both.
 	isAmbiguous := x.Ambiguous && got.Record.Place() == again.Record.Place() && (got != again || x.Work.Machine != second.Machine)
-	if isAmbiguous || t.Cause.Cites(func(e *Entry) bool { return e.Outcome == ledger.Discarded }) {
+	if isAmbiguous { // no redelivery lies between the effects
+		t.Cause, t.minor = Claim{}, Claim{}
+	} else if t.Cause.Cites(func(e *Entry) bool { return e.Outcome == ledger.Discarded }) {
 		t.Cause = Claim{}
+	}
+	if isAmbiguous && !t.IsSameProcess(again.Machine, again.At, second.At) {
+		t.add(ledger.Event{At: second.At, Kind: ledger.NotConsumed, Machine: again.Machine}.On(again.Record)).as("not-fetched-since-restart")
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"trial/internal/service/exits"
 	"trial/internal/service/ledger"
 )
 
@@ -117,7 +118,7 @@ func (t *lossRules) printedLater() {
 	}
 }
 
-// lastWords adds the last error message of a machine since a time. It prefers the last line of a thread that exited, and then also adds
+// lastWords adds the last warning or error of a machine since a time. It prefers the last line of a thread that exited, and then also adds
 // that exit. Each result may be nil.
 func (t *timeline) lastWords(machine string, since time.Duration) (line, exit *Entry) {
 	if t.Printed == nil {
@@ -126,12 +127,12 @@ func (t *timeline) lastWords(machine string, since time.Duration) (line, exit *E
 	var last *alike
 	var exited time.Duration
 	for i, l := range t.Printed(machine) {
-		if l.At < since || !isMessage(l.Text) || !trouble.MatchString(l.Text) {
+		if l.At < since || !isMessage(l.Text) || !trouble.MatchString(l.Text) && !exits.IsWarning(l.Text) {
 			continue
 		}
 		if t.ThreadExit != nil && t.ThreadExit(machine, l.At) > 0 {
 			last, exited = &alike{Printed: l, index: i, times: 1}, t.ThreadExit(machine, l.At)
-		} else if exited == 0 {
+		} else if exited == 0 && (last == nil || exits.IsWarning(l.Text) || !exits.IsWarning(last.Text)) { // a level says more than a word
 			last = &alike{Printed: l, index: i, times: 1}
 		}
 	}

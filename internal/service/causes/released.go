@@ -281,6 +281,9 @@ func (t *lossRules) withoutAttempt(proof Proof) (Loss, Claim) {
 		t.Waits = true
 		return CommittedEarly, t.afterTrouble(r.Machine, t.LastEffect(r.Machine), claim(CommitThenStall, nil).before(unseen))
 	}
+	if moved := t.Last(r.At, ledger.By(holder.Machine, history.Positioned)); moved != nil && moved.At > holder.From && moved.Offset > x.Record.Offset {
+		t.add(moved.As(ledger.Positioned)).as("moved-past")
+	}
 	if age := holder.From - x.Record.At; age > ledger.Heartbeats && x.Record.At > 0 { // a service may skip old records
 		t.fact(claim(FactOld, Proof{"age": note(ledger.Event{Kind: ledger.Observed, Lasted: age.Round(time.Second)})}))
 	}

@@ -131,6 +131,9 @@ func (t *timeline) storedTooLate(x *ledger.Reordering, done [2]*Entry) (why Clai
 		stored.with("stored-output", done[i].Record)
 		if effect.At < other.At && other.At < stored.At && other.Record != nil && ledger.IsBelow(*other.Record, *effect.Record) {
 			why = claim(StoredLate, Proof{"sent": done[i], "newer": done[1-i], "stored": stored})
+			if again := t.Resend(*effect.Record, stored.At); again != nil && again.Send().At > other.At {
+				why.Wording, why.Proof["resent"] = "resent-late", t.add(ledger.SendOf(*again))
+			}
 		}
 	}
 	return why

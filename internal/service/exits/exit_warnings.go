@@ -115,9 +115,8 @@ func gist(message string) string {
 	return strings.Join(words, " ")
 }
 
-// LastWords returns the last lines of an output that are no frames of a stack.
+// LastWords returns the last lines of an output that are no frames of a stack, with its last warning.
 func LastWords(lines []string) []string {
 	const mostLines = 3
-	lines = xslices.Filter(lines, isMessage)
-	return slices.Clone(lines[max(len(lines)-mostLines, 0):])
+	return Tail(xslices.Filter(lines, isMessage), mostLines, strings.TrimSpace)
 }

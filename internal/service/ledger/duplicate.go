@@ -130,7 +130,7 @@ func (x *Duplicate) traceRedelivery() {
 		return
 	}
 	again, attempts := d.Again.At, x.AttemptsFor(x.Input, x.Input.ID())
-	if c := x.Last(again, Confirmed); c != nil && c.Offset == d.Again.Offset && attempts.DoneBy(c.Effective()) && x.commitsTooLow(c) {
+	if c := x.Last(again, Confirmed); c != nil && c.Offset == d.Again.Offset && attempts.DoneBy(c.Effective()) && !x.finishedNext(d.Again.Record, c.At) && x.commitsTooLow(c) {
 		x.LowCommit = c
 		return
 	}
@@ -138,6 +138,17 @@ func (x *Duplicate) traceRedelivery() {
 	if x.Rewind.Commit == nil && !inTransaction && x.Uncommitted() == nil && attempts.DoneBy(again) && x.couldCommit(d.Got.Machine, d.Got.At, again) {
 		x.Revocation = x.Partition.Revocation(d.Got.Machine, d.Got.At, again)
 	}
+}
+
+// finishedNext reports whether the record after one had its effect by a time. A commit of the earlier one's offset is then late, and not
+// off by one.
+func (x *Duplicate) finishedNext(r Record, by time.Duration) bool {
+	next := xslices.Find(x.Sends, func(y *Record) bool { return y.In() == r.In() && y.Offset == r.Offset+1 })
+	if next == nil {
+		return false
+	}
+	id, _ := ForeignID(*next, x.Input)
+	return id != "" && id != x.Input.ID() && x.AttemptsFor(*next, id).DoneBy(by)
 }
 
 // commitsTooLow reports whether the service of a commit often commits the offset of its last record, and never the next one.

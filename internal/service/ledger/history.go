@@ -211,6 +211,18 @@ func (l *Ledger) KeepsPolling(machine string, since time.Duration) bool {
 	return wouldLeave && use.Rebalance > 0 && use.Member > max(l.Now-LongIdle, since+use.Rebalance+LongIdle)
 }
 
+// Resend returns the last later attempt of its producer to send a record before a time, or nil. Without a response to any attempt, the
+// log doesn't show which of them it has.
+func (l *Ledger) Resend(r Record, before time.Duration) (last *Record) {
+	for i, x := range l.Sends {
+		isSame := x.In() == r.In() && x.sent.Sum == r.sent.Sum && x.sent.Producer == r.sent.Producer && (x.Offset < 0 || x.Offset == r.Offset)
+		if isSame && r.sent.At < x.sent.At && x.sent.At <= before {
+			last = &l.Sends[i]
+		}
+	}
+	return last
+}
+
 // StoredLate returns when a leader stored a record. It returns 0 if that was right after the send, or is not known.
 func (h *History) StoredLate(r Record) time.Duration {
 	const noticeable = 100 * time.Millisecond

@@ -66,10 +66,11 @@ func (f *surplusFinder) uncommitted(id string, first, again *hold, work []timedW
 	f.note(id, x)
 }
 
-// isOffByOne reports whether the offset of a record itself was first committed between the end of its work and its redelivery.
+// isOffByOne reports whether the offset of a record itself was first committed between the end of its work and its redelivery. If the
+// next record was finished too, the commit was only late.
 func (f *surplusFinder) isOffByOne(h *hold, done, again time.Duration) bool {
 	c := f.events[h.In()].Next(0, func(e *ledger.ClientEvent) bool { return e.Kind == history.CommitInvoked && e.Offset == h.Offset })
-	return c != nil && c.Machine == h.machine && done <= c.At && c.At <= again
+	return c != nil && c.Machine == h.machine && done <= c.At && c.At <= again && !f.workedOnLater(h, c.At)
 }
 
 // resumesAtStart reports whether a service went back to where it first began. One that resumes neither there nor at its group's offset

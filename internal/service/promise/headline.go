@@ -25,6 +25,9 @@ func (b *Check) countHeadline(f *Failure, waiting Records) string {
 		}
 	case b.Kind == Within && f.mayBeInProgress(): // the deadline ends the run, so it cannot show whether they would come later
 		outcome = b.share(len(b.violating), "missed the deadline", "missed the deadline")
+		if f.id.Gone {
+			outcome += " and may be lost"
+		}
 	case b.lacksPart():
 		outcome = b.share(len(b.violating), "lost some outputs", "lost some outputs")
 	case len(waiting) > 0 && others > 0:

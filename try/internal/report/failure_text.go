@@ -11,6 +11,7 @@ import (
 	"trial/internal/report"
 	"trial/internal/service"
 	"trial/internal/service/blame"
+	"trial/internal/service/exits"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 )
@@ -112,7 +113,7 @@ func shortOutput(all []string) (lines []string) {
 			seen[kind], lines = true, append(lines, line)
 		}
 	}
-	return lines[max(len(lines)-mostOutput, 0):]
+	return exits.Tail(lines, mostOutput, strings.TrimSpace)
 }
 
 // foundBy returns the situations that have shown the failure of the report.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"trial/internal/program"
+	"trial/internal/service/exits"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
 )
@@ -36,7 +37,7 @@ const shownLines, shownBytes = 15, 1000
 // stackFrame matches the lines of Java and Node that would push the message of an exception out of a report.
 var stackFrame = regexp.MustCompile(`^\s+(at \S|\.\.\. \d+ )`)
 
-// lastLines returns the end of a machine's output. Of a stack trace it has only the first line.
+// lastLines returns the end of a machine's output, with its last warning. Of a stack trace it has only the first line.
 func lastLines(s *spec.Spec, output []program.Line, machine string) []string {
 	var lines []program.Line
 	inTrace := false
@@ -50,7 +51,7 @@ func lastLines(s *spec.Spec, output []program.Line, machine string) []string {
 		}
 		inTrace = frame
 	}
-	return xslices.Map(lines[max(len(lines)-shownLines, 0):], func(l program.Line) string {
+	return xslices.Map(exits.Tail(lines, shownLines, func(l program.Line) string { return l.Text }), func(l program.Line) string {
 		l.Text = s.Hide(l.Text)
 		if len(l.Text) > shownBytes {
 			l.Text = strings.ToValidUTF8(l.Text[:shownBytes], "") + "..."

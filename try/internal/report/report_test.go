@@ -255,6 +255,16 @@ func TestTheEndOfTheOutputKeepsTheMessageOfAnException(t *testing.T) {
 	}
 }
 
+func TestTheEndOfTheOutputKeepsTheLastWarning(t *testing.T) {
+	output := []program.Line{{Machine: "a", Stream: 2, Text: "WARN: too many unacknowledged records"}}
+	for part := range 2 * shownLines {
+		output = append(output, program.Line{Machine: "a", Stream: 2, Text: "INFO: closing part " + strings.Repeat("x", part)})
+	}
+	if got := shortOutput(lastLines(&spec.Spec{}, output, "a")); len(got) != mostOutput || !strings.Contains(got[0], "WARN") {
+		t.Errorf("%q", got)
+	}
+}
+
 func TestWhichRunsLeaveTheirOutput(t *testing.T) {
 	for _, c := range []struct {
 		o           world.Outcome
