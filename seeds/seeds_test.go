@@ -79,6 +79,14 @@ func TestAnUnregisteredLeaderOverwritesRecordsUnlessRepaired(t *testing.T) {
 	}
 }
 
+func TestNoGroupHasToWorkWhileItsCoordinatorLacksReplicas(t *testing.T) {
+	p := storedplans.WithPrefix(t, "checkers/misaligned-follower-blocks-a-group")[0]
+	r := run.Run(p.Parse(t).Plan, run.RunOptions{})
+	if err := expect.Waivers(&r, p.Text); err != nil || r.Failed() {
+		t.Errorf("%s; %v", r.Sentence(), err)
+	}
+}
+
 func TestRepairedReassignmentsKeepTheEligibleLeadersRight(t *testing.T) {
 	for _, name := range []string{"kafka/loss-x", "kafka/loss-d-cancelled"} {
 		f := storedplans.WithPrefix(t, name)[0].Parse(t)

@@ -17,7 +17,7 @@ import (
 // lossEffects says which progress allowed losses may prevent. No effect ends during a run. V5 and V7 leave out:
 //
 //   - after a loss in a data partition: that partition, and the clients that have written to it in a transaction
-//   - after a loss in a coordinator's topic, or while one of its partitions cannot have a leader: all transactional clients, and
+//   - after a loss in a coordinator's topic, or while one of its partitions has no leader or too few replicas: all transactional clients, and
 //     the partitions with transactions
 //   - after an omitted marker in __consumer_offsets: all transactional clients, and all partitions until the marker comes
 type lossEffects struct {
@@ -37,8 +37,9 @@ func (t *watch) noteLosses(now clock.Instant, im *image.Image) {
 	if t.w.Other != nil && !logs.Complete() { // its losses are known less exactly, and a wait for the deadline costs as much as the run
 		e.noGroups, e.txnsMayHang = true, true
 	}
-	e.noGroups = e.noGroups || !logs.Allow("V7")
-	e.txnsMayHang = e.txnsMayHang || max(logs[checks.GroupLog], logs[checks.TxnLog]) != checks.Complete
+	stuck := func(name string) bool { return im.Topic(name) != nil && t.stuckBelowMinISR(im, im.Topic(name)) }
+	e.noGroups = e.noGroups || !logs.Allow("V7") || stuck(checks.GroupTopic)
+	e.txnsMayHang = e.txnsMayHang || max(logs[checks.GroupLog], logs[checks.TxnLog]) != checks.Complete || stuck(checks.GroupTopic) || stuck(checks.TxnTopic)
 	e.offsetsWithheld = e.offsetsWithheld || t.checkers.OffsetsWithheld()
 	if logs[checks.DataLog] == checks.Complete {
 		return
