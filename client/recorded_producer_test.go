@@ -22,7 +22,7 @@ func TestRecordedProducerRecordsEverySend(t *testing.T) {
 	cfg.MaxRequestSize, cfg.BatchSize, cfg.BufferMemory = 300, 1000, 10_000
 	var p *workload.RecordedProducer
 	var err error
-	if p, err = workload.NewRecordedProducer(h, log, cfg); err != nil {
+	if p, err = workload.NewRecordedProducer(h, log, 1, cfg); err != nil {
 		t.Fatal(err)
 	}
 	w.runUntil(clock.Instant(clock.Second), nil)

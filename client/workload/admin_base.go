@@ -1,9 +1,6 @@
 package workload
 
-import (
-	"trial/checks/history"
-	"trial/client"
-)
+import "trial/client"
 
 // newAdmin makes the admin client of a role.
 func (p *program) newAdmin() (*client.Admin, error) {
@@ -40,11 +37,10 @@ func (w *adminBase) close(then func()) {
 // invoke records the start of an operation in the history. The returned function records its
 // result.
 func (w *adminBase) invoke(why string) func(client.AdminReply) {
-	op := w.run.History.NewOp()
-	w.add(history.Event{Kind: history.AdminInvoked, Op: op, Why: why})
+	record := w.AdminRequest(why)
 	w.inProgress++
 	return func(r client.AdminReply) {
 		w.inProgress--
-		w.add(history.Event{Kind: history.AdminDone, Op: op, Outcome: r.Outcome, Err: r.Code, Why: why})
+		record(r)
 	}
 }

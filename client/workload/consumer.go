@@ -1,12 +1,9 @@
 package workload
 
 import (
-	"errors"
-
 	"trial/checks/history"
 	"trial/client"
 	"trial/clock"
-	"trial/engine"
 )
 
 // ConsumerSettings are the settings of a consumer.
@@ -60,15 +57,11 @@ func (w *consumer) begin() {
 }
 
 func (w *consumer) onPosition(topic string, id client.TopicID, partition int32, offset int64, why string) {
-	e := history.Event{
-		Kind: history.Positioned, Session: w.sessions[w.index(topic, partition)], Topic: history.TopicID(id),
-		Partition: partition, Offset: offset, Why: why, LeaderEpoch: w.k.ResetEpoch(topic, partition), Committed: w.cfg.Committed,
-		Lagging: w.k.ResetByFollower(topic, partition),
-	}
+	e := Positioned(w.k, w.sessions[w.index(topic, partition)], w.cfg.Committed, topic, id, partition, offset, why)
 	if w.seeker != nil && why == history.WhySeek {
 		w.seeker.describe(topic, &e)
 	}
-	w.add(e)
+	w.Add(e)
 }
 
 func (w *consumer) onRecord(r *client.Record) {
@@ -110,21 +103,13 @@ func (w *consumer) onFetch(f *client.Fetch) {
 	if !f.Done {
 		f.Tag = w.run.History.Len()
 	} else if f.Err == nil && !f.FromFollower && !f.Redirected { // a follower may have an older high watermark than the leader
-		w.fetches[w.index(f.Topic, f.Partition)].Add(w.h.Now(), history.TopicID(f.TopicID), f.Partition, f.Offset, f.HighWatermark, f.LeaderEpoch, f.Tag, w.add)
+		w.fetches[w.index(f.Topic, f.Partition)].Add(w.h.Now(), history.TopicID(f.TopicID), f.Partition, f.Offset, f.HighWatermark, f.LeaderEpoch, f.Tag, w.Add)
 	}
 }
 
 func (w *consumer) onError(topic string, partition int32, offset int64, err error) {
-	var damaged *client.CorruptError
-	if !errors.As(err, &damaged) {
-		w.h.Logf(engine.Info, "consumer %s-%d@%d: %v", topic, partition, offset, err)
-		return
-	}
 	t, _ := w.k.Cluster().Topic(topic)
-	w.add(history.Event{
-		Kind: history.Delivered, Session: w.sessions[w.index(topic, partition)], Topic: history.TopicID(t.ID),
-		Partition: partition, Offset: offset, Bad: damaged.Error(),
-	})
+	w.FetchError(w.sessions[w.index(topic, partition)], t.ID, topic, partition, offset, err)
 }
 
 func (w *consumer) finished() bool { return true }

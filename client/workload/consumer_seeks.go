@@ -78,7 +78,7 @@ func (s *seeker) step() {
 		s.seek(t, max(p.first, p.end-w.rng.N(2<<w.rng.N(9))))
 	case !s.paused:
 		s.paused = true
-		w.add(s.event(history.Paused))
+		w.Add(s.event(history.Paused))
 		w.k.Pause(name, partition)
 	}
 	s.schedule()
@@ -100,14 +100,14 @@ func (s *seeker) seek(t client.Topic, offset int64) {
 	e := s.event(history.Sought)
 	e.Op, e.Offset, e.Query = s.w.run.History.NewOp(), max(offset, 0), min(offset, 0)
 	s.parts[s.at].settled = s.w.run.serves(t)
-	s.w.add(e)
+	s.w.Add(e)
 	s.w.k.Seek(t.Name, e.Partition, offset)
 }
 
 func (s *seeker) resume() {
 	if s.paused {
 		s.paused = false
-		s.w.add(s.event(history.Resumed))
+		s.w.Add(s.event(history.Resumed))
 		s.w.k.Resume(s.current())
 	}
 }

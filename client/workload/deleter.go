@@ -36,9 +36,7 @@ func (w *deleter) begin() {
 		w.again()
 		return
 	}
-	w.inProgress++
-	w.listOffsets(w.a, t, partition, client.OffsetLatest, false, func(r client.AdminReply, o client.Offset) {
-		w.inProgress--
+	w.listOffsets(t, partition, client.OffsetLatest, false, func(r client.AdminReply, o client.Offset) {
 		if r.Err != nil || w.over() {
 			w.again()
 			return

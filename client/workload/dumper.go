@@ -184,7 +184,7 @@ func (w *dumper) queryGroup() {
 					e.Offset = o.Offset
 				}
 			}
-			w.add(e)
+			w.Add(e)
 		}
 		w.group++
 		w.after(0, w.queryGroup)
@@ -285,7 +285,7 @@ func (w *dumper) comparePosition() {
 		return
 	}
 	for _, e := range w.read {
-		w.add(e)
+		w.Add(e)
 	}
 	w.finish("")
 }
@@ -340,7 +340,7 @@ func (w *dumper) finish(why string) {
 	if w.committed {
 		kind = history.CommittedDumpEnd
 	}
-	w.add(history.Event{Kind: kind, Topic: history.TopicID(w.id), Partition: w.partition, Offset: w.end + w.beyond, Query: w.beyond, Why: why, Bad: w.bad})
+	w.Add(history.Event{Kind: kind, Topic: history.TopicID(w.id), Partition: w.partition, Offset: w.end + w.beyond, Query: w.beyond, Why: why, Bad: w.bad})
 	w.next++
 	w.start, w.end, w.beyond, w.topic = -1, -1, 0, ""
 	w.after(0, w.begin)

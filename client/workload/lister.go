@@ -1,7 +1,6 @@
 package workload
 
 import (
-	"trial/checks/history"
 	"trial/client"
 	"trial/clock"
 )
@@ -43,7 +42,7 @@ func (w *lister) begin() {
 		if w.cfg.ByTime > 0 && w.rng.Chance(1, int64(w.cfg.ByTime)) {
 			w.queryByTime(t, partition, committed && w.cfg.Recent)
 		} else {
-			w.query(t, partition, query, committed)
+			w.listOffsets(t, partition, query, committed, func(client.AdminReply, client.Offset) { w.again() })
 		}
 		return // the next query follows after the response
 	}
@@ -70,39 +69,12 @@ func (w *lister) queryByTime(t client.Topic, partition int32, committed bool) {
 
 func (w *lister) again() { w.pause(w.begin) }
 
-func (w *lister) query(t client.Topic, partition int32, query int64, committed bool) {
-	w.inProgress++
-	w.listOffsets(w.a, t, partition, query, committed, func(client.AdminReply, client.Offset) {
-		w.inProgress--
-		w.again()
-	})
-}
-
 // listOffsets queries an offset and adds request and response to the history.
-func (p *program) listOffsets(a *client.Admin, t client.Topic, partition int32, query int64, committed bool, then func(client.AdminReply, client.Offset)) {
-	op, known := p.run.History.NewOp(), p.run.serves(t)
-	p.add(history.Event{
-		Kind: history.ListInvoked, Op: op, Topic: history.TopicID(t.ID), Partition: partition, Query: query, Committed: committed,
-	})
-	a.ListOffsets(t.Name, partition, query, committed, func(r client.AdminReply, o client.Offset) {
-		e := Listed(op, query, r, o)
-		if !known || !p.run.serves(t) { // another topic of this name may have responded
-			e.Outcome, e.Offset = history.Fail, -1
-		}
-		p.add(e)
+func (w *adminBase) listOffsets(t client.Topic, partition int32, query int64, committed bool, then func(client.AdminReply, client.Offset)) {
+	known := w.run.serves(t)
+	w.inProgress++
+	w.ListOffsets(w.a, t, partition, query, committed, func(client.Offset) bool { return known && w.run.serves(t) }, func(r client.AdminReply, o client.Offset) {
+		w.inProgress--
 		then(r, o)
 	})
-}
-
-// Listed returns the event for the response to an offset query. The response for the earliest
-// offset has the leader epoch of that record, so the event gets the epoch of the request instead.
-func Listed(op, query int64, r client.AdminReply, o client.Offset) history.Event {
-	e := history.Event{Kind: history.ListDone, Op: op, Outcome: r.Outcome, Offset: o.Offset, LeaderEpoch: o.LeaderEpoch, Err: r.Code}
-	if query == client.OffsetEarliest {
-		e.LeaderEpoch = o.AskedEpoch
-	}
-	if r.Outcome != history.OK {
-		e.Outcome, e.Offset = history.Fail, -1 // a query has no effect
-	}
-	return e
 }

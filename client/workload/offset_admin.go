@@ -75,11 +75,11 @@ func (w *offsetAdmin) recordCommit(at targetOffset, offset int64) (done func(his
 	if !w.run.serves(client.Topic{Name: at.topic, ID: at.id}) {
 		why = history.WhyUnsettled
 	}
-	w.add(history.Event{Kind: history.CommitInvoked, Op: op, Why: why, Group: int32(w.cfg.Group), Topic: history.TopicID(at.id), Partition: at.partition, Offset: offset})
+	w.Add(history.Event{Kind: history.CommitInvoked, Op: op, Why: why, Group: int32(w.cfg.Group), Topic: history.TopicID(at.id), Partition: at.partition, Offset: offset})
 	w.inProgress++
 	return func(outcome history.Outcome, code int16) {
 		w.inProgress--
-		w.add(history.Event{Kind: history.CommitDone, Op: op, Outcome: outcome, Err: code})
+		w.Add(history.Event{Kind: history.CommitDone, Op: op, Outcome: outcome, Err: code})
 	}
 }
 

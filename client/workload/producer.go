@@ -86,7 +86,6 @@ type producer struct {
 	*program
 	cfg      ProducerSettings
 	p        *RecordedProducer
-	instance uint32
 	counter  uint64
 	turn     int
 	free     []*client.Message
@@ -110,11 +109,11 @@ func (w *producer) boot() error {
 	cfg.DeliveryTimeout = max(cfg.DeliveryTimeout, cfg.Linger+cfg.RequestTimeout)
 	cfg.FirstSequence = int32(w.cfg.FirstSequence)
 	cfg.Compression, cfg.CompressionLevel = w.cfg.Codec, codec.QuickLevel
-	p, err := NewRecordedProducer(w.h, w.run.History, cfg)
+	p, err := NewRecordedProducer(w.h, w.run.History, w.run.Instance(), cfg)
 	if err != nil {
 		return err
 	}
-	w.p, w.instance = p, w.run.Instance()
+	w.p = p
 	w.keep = func(m *client.Message, _ client.Result) { w.free = append(w.free, m) }
 	for _, t := range w.topics() {
 		p.Cluster().Want(t)
@@ -171,7 +170,7 @@ func (w *producer) send() {
 		return
 	}
 	w.counter++
-	id := history.MakeID(w.instance, w.counter)
+	id := history.MakeID(w.p.Instance, w.counter)
 	if key != nil && w.cfg.Deletes > 0 && w.rng.Chance(1, int64(w.cfg.Deletes)) {
 		special.free, special.value = true, nil // a tombstone
 	}

@@ -10,12 +10,13 @@ import (
 	"trial/engine"
 )
 
-// RecordedProducer is a producer that records its sends in the history.
+// RecordedProducer is a producer that records its sends and transactions in the history.
 type RecordedProducer struct {
 	*client.Producer
+	Instance uint32 // for history.MakeID
+
 	cfg   client.ProducerConfig
-	h     engine.Host
-	log   *history.History
+	rec   Recorder
 	sends []*recordedSend // all, with those in free
 	free  []*recordedSend
 }
@@ -31,12 +32,12 @@ type recordedSend struct {
 	placed, onPlaced func(*client.Message, int32)
 }
 
-// NewRecordedProducer makes a producer.
-func NewRecordedProducer(h engine.Host, log *history.History, cfg client.ProducerConfig) (*RecordedProducer, error) {
-	p := &RecordedProducer{cfg: cfg, h: h, log: log}
+// NewRecordedProducer makes a producer. instance comes from Run.Instance.
+func NewRecordedProducer(h engine.Host, log *history.History, instance uint32, cfg client.ProducerConfig) (*RecordedProducer, error) {
+	p := &RecordedProducer{Instance: instance, cfg: cfg, rec: Recorder{h, log}}
 	cfg.OnAttempt = func(m *client.Message, a client.Attempt) {
 		e := a.Event(m.Tag)
-		p.add(&e)
+		p.rec.add(&e)
 		if p.cfg.OnAttempt != nil {
 			p.cfg.OnAttempt(m, a)
 		}
@@ -54,7 +55,7 @@ func NewRecordedProducer(h engine.Host, log *history.History, cfg client.Produce
 // that the message does not show, such as Txn. Send sets m.Tag to the operation. m.Done is called when
 // the result is in the history. If the producer rejects the message, this is before Send returns.
 func (p *RecordedProducer) Send(m *client.Message, e history.Event) {
-	m.Tag = p.log.NewOp()
+	m.Tag = p.rec.Log.NewOp()
 	s := p.newSend()
 	s.done, s.placed, m.Done = m.Done, m.Placed, s.onDone
 	if m.Partition == client.AnyPartition {
@@ -118,7 +119,7 @@ func (p *RecordedProducer) begin(s *recordedSend, m *client.Message, e *history.
 	e.Key, e.Label, e.Tombstone = history.HashKey(m.Key), LabelOf(m.Key, m.Headers), m.Key != nil && m.Value == nil
 	e.Acks, e.Idempotent, e.MaxInFlight = int8(p.cfg.Acks), p.cfg.EnableIdempotence, int16(min(p.cfg.MaxInFlight, math.MaxInt16))
 	s.op, s.topic = m.Tag, client.TopicID(e.Topic)
-	p.add(e)
+	p.rec.add(e)
 }
 
 // end records a result. A Produce response has no leader epoch, so the event has the one that the
@@ -129,7 +130,7 @@ func (p *RecordedProducer) end(s *recordedSend, r client.Result) {
 	}
 	op := s.op
 	s.op = 0
-	p.add(&history.Event{Kind: history.SendDone, Op: op, Outcome: r.Outcome, Offset: r.OffsetIn(s.topic), Err: r.Code, LeaderEpoch: r.LeaderEpoch})
+	p.rec.add(&history.Event{Kind: history.SendDone, Op: op, Outcome: r.Outcome, Offset: r.OffsetIn(s.topic), Err: r.Code, LeaderEpoch: r.LeaderEpoch})
 }
 
 // Abandon closes the producer, and records that the results of its open sends are unknown. A closed
@@ -140,11 +141,6 @@ func (p *RecordedProducer) Abandon() {
 	for _, s := range p.sends {
 		p.end(s, client.Result{Outcome: history.Info, Offset: -1, LeaderEpoch: -1})
 	}
-}
-
-func (p *RecordedProducer) add(e *history.Event) {
-	e.At, e.Client = p.h.Now(), int32(p.h.Node())
-	p.log.AddCopy(e)
 }
 
 // identity returns the value of the header that identifies a record, nil without one.

@@ -229,6 +229,7 @@ type role interface {
 
 // program is the part that all roles share.
 type program struct {
+	Recorder
 	run    *Run
 	kind   Role
 	common CommonSettings
@@ -246,7 +247,7 @@ type program struct {
 
 // Boot starts the client.
 func (p *program) Boot(h engine.Host) {
-	p.h, p.rng = h, h.Stream("workload")
+	p.h, p.rng, p.Recorder = h, h.Stream("workload"), Recorder{h, p.run.History}
 	p.run.Started(h)
 	if err := p.role.boot(); err != nil {
 		h.Logf(engine.Error, "%s: %v", p.kind, err)
@@ -281,14 +282,11 @@ func (p *program) end(err error) {
 }
 
 // beginTxn opens a transaction, and returns its number in the history.
-func (p *program) beginTxn(by *RecordedProducer, instance uint32) (int64, error) {
-	if err := by.BeginTransaction(); err != nil {
-		return 0, err
+func (p *program) beginTxn(by *RecordedProducer) (txn int64, err error) {
+	if txn, err = by.BeginTransaction(); err == nil {
+		p.txnDue = p.h.Now().Add(by.cfg.TransactionTimeout)
 	}
-	txn := p.run.History.NewTxn()
-	p.txnDue = p.h.Now().Add(by.cfg.TransactionTimeout)
-	p.add(history.Event{Kind: history.TxnBegun, Txn: txn, Record: history.MakeID(instance, 0)})
-	return txn, nil
+	return txn, err
 }
 
 // reportFatal calls Run.OnFatal.
@@ -301,12 +299,6 @@ func (p *program) reportFatal(err error) {
 // over reports whether the client must not start anything new.
 func (p *program) over() bool {
 	return p.common.Until > 0 && !p.h.Now().Before(clock.Instant(p.common.Until))
-}
-
-// add adds an event of this client to the history.
-func (p *program) add(e history.Event) {
-	e.At, e.Client = p.h.Now(), int32(p.h.Node())
-	p.run.History.AddCopy(&e)
 }
 
 // jittered returns a random duration around d, so that the clients do not run in step.

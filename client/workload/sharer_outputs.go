@@ -12,18 +12,16 @@ import (
 
 // sharerOutputs is the part of a sharer that writes one output for each input.
 type sharerOutputs struct {
-	p        *RecordedProducer
-	instance uint32
-	counter  uint64
-	busy     bool // with the records of a poll; the program does not stop meanwhile
+	p       *RecordedProducer
+	counter uint64
+	busy    bool // with the records of a poll; the program does not stop meanwhile
 }
 
 func (w *sharer) bootOutputs() (err error) {
 	if w.cfg.Output == 0 {
 		return nil
 	}
-	w.outputs.instance = w.run.Instance()
-	w.outputs.p, err = NewRecordedProducer(w.h, w.run.History, w.producerConfig(&SendSettings{}))
+	w.outputs.p, err = NewRecordedProducer(w.h, w.run.History, w.run.Instance(), w.producerConfig(&SendSettings{}))
 	return err
 }
 
@@ -84,7 +82,7 @@ func (w *sharer) write(in *client.ShareRecord, done func()) {
 	o.counter++
 	m := &client.Message{Topic: t.Name, Partition: int32((int64(in.Partition) + in.Offset) % int64(t.Partitions)), TimestampMs: w.h.WallMs()}
 	plain := w.choose(&DataSettings{}, true)
-	id := history.MakeID(o.instance, o.counter)
+	id := history.MakeID(o.p.Instance, o.counter)
 	m.Key = w.run.keyFor(t.Name, uint64(id), plain.key)
 	plain.fill(m, w.run.InValue(id), t.ID, w.cfg.RecordBytes)
 	m.Done = func(_ *client.Message, r client.Result) {

@@ -28,7 +28,6 @@ type transactor struct {
 	*program
 	cfg                TransactorSettings
 	p                  *RecordedProducer
-	instance           uint32
 	counter            uint64
 	txn                int64
 	left               int  // records to send in the current transaction
@@ -38,8 +37,8 @@ type transactor struct {
 }
 
 func (w *transactor) boot() (err error) {
-	w.instance, w.idle = w.run.Instance(), true
-	if w.p, err = NewRecordedProducer(w.h, w.run.History, w.txnConfig(&w.cfg.SendSettings, &w.cfg.TxnSettings)); err != nil {
+	w.idle = true
+	if w.p, err = NewRecordedProducer(w.h, w.run.History, w.run.Instance(), w.txnConfig(&w.cfg.SendSettings, &w.cfg.TxnSettings)); err != nil {
 		return err
 	}
 	for _, t := range w.topics() {
@@ -55,7 +54,6 @@ func (w *transactor) begin() {
 			w.restart(r.Err)
 			return
 		}
-		w.recordProducerReady(w.p, w.instance)
 		w.idle = true
 		w.next()
 	})
@@ -87,7 +85,7 @@ func (w *transactor) next() {
 	}
 	w.after(w.jittered(w.common.Every), func() {
 		var err error
-		if w.txn, err = w.beginTxn(w.p, w.instance); err != nil {
+		if w.txn, err = w.beginTxn(w.p); err != nil {
 			w.restart(err)
 			return
 		}
@@ -135,7 +133,7 @@ func (w *transactor) put(topic int, partition int32, key []byte, amount int32) b
 		return false
 	}
 	w.counter++
-	id := history.MakeID(w.instance, w.counter)
+	id := history.MakeID(w.p.Instance, w.counter)
 	m := &client.Message{Topic: t.Name, Partition: partition, Key: key, TimestampMs: w.h.WallMs(), Done: func(*client.Message, client.Result) {}}
 	if key == nil {
 		special := w.choose(&w.cfg.DataSettings, true)
@@ -149,9 +147,7 @@ func (w *transactor) put(topic int, partition int32, key []byte, amount int32) b
 }
 
 func (w *transactor) finish(commit bool) {
-	done := w.recordTxnEnd(w.txn, commit)
-	w.p.EndTransaction(commit, func(r client.TxnResult) {
-		done(r)
+	w.p.EndTransaction(w.txn, commit, func(r client.TxnResult) {
 		switch {
 		case r.Outcome == history.OK:
 			w.idle = true

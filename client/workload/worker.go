@@ -1,7 +1,6 @@
 package workload
 
 import (
-	"errors"
 	"slices"
 	"strconv"
 
@@ -70,8 +69,8 @@ type worker struct {
 	cfg      WorkerSettings
 	k        *client.Consumer
 	m        *client.Member
+	member   RecordedMember
 	p        *RecordedProducer
-	instance uint32
 	counter  uint64
 	assigned history.MemberExpelled // the fact for the loss of its latest assignment
 
@@ -98,10 +97,7 @@ type worker struct {
 
 // workPart is a partition that the worker reads.
 type workPart struct {
-	client.TopicPartition
-	id           client.TopicID
-	session      int32
-	generation   int32
+	Owned
 	committed    int64 // committed offset, as far as the worker knows; -1 before the first position
 	next         int64
 	epoch        int32 // leader epoch of the record before next, -1 unknown
@@ -122,7 +118,10 @@ func (w *worker) boot() error {
 	w.retryTimer.Class, w.retryTimer.Fire = timers.Application, w.writeAgain
 	w.pool.h, w.pool.work = w.h, w.writeLater
 	w.pool.timer.Class, w.pool.timer.Fire = timers.Application, w.pool.run
-	w.instance = w.run.Instance()
+	w.member = RecordedMember{Recorder: w.Recorder, Group: int32(w.cfg.Group)}
+	if w.cfg.Static {
+		w.member.Instance = "i" + strconv.Itoa(int(w.h.Node()))
+	}
 	w.incarnations++
 	cfg := w.consumerConfig(&w.cfg.FetchSettings)
 	cfg.ReadCommitted = true
@@ -138,11 +137,12 @@ func (w *worker) boot() error {
 	if w.k, err = client.NewConsumer(w.h, cfg); err != nil {
 		return err
 	}
+	instance := w.run.Instance() // first, because it names the random stream of the producer
 	out := w.txnConfig(&w.cfg.SendSettings, &w.cfg.TxnSettings)
 	if w.cfg.Promise != ExactlyOnce {
 		out.TransactionalID = ""
 	}
-	w.p, err = NewRecordedProducer(w.h, w.run.History, out)
+	w.p, err = NewRecordedProducer(w.h, w.run.History, instance, out)
 	return err
 }
 
@@ -161,7 +161,6 @@ func (w *worker) begin() {
 			w.restart(r.Err)
 			return
 		}
-		w.recordProducerReady(w.p, w.instance)
 		w.join()
 	})
 }
@@ -176,15 +175,6 @@ func (w *worker) hasTopics(c *client.Cluster, topics ...string) bool {
 		all = all && known
 	}
 	return all
-}
-
-// recordProducerReady records that a producer has initialized its transactional id.
-func (p *program) recordProducerReady(by *RecordedProducer, instance uint32) {
-	id, epoch := by.ProducerID()
-	p.add(history.Event{
-		Kind: history.TxnReady, Key: history.HashKey([]byte(by.cfg.TransactionalID)), Record: history.MakeID(instance, 0),
-		Offset: id, Generation: int32(epoch),
-	})
 }
 
 // reads lists the topics that the group reads.
@@ -204,7 +194,7 @@ func (w *worker) join() {
 	cfg.APITimeout = 2 * max(w.common.Request, clock.Second)
 	cfg.Protocol, cfg.Assignor, cfg.Pattern = w.cfg.Protocol, w.cfg.Assignor, w.cfg.Pattern
 	if w.cfg.Static {
-		cfg.InstanceID = w.run.name("i" + strconv.Itoa(int(w.h.Node())))
+		cfg.InstanceID = w.run.name(w.member.Instance)
 	}
 	cfg.OnAssigned, cfg.OnRevoked, cfg.OnLost, cfg.OnError = w.onAssigned, w.onRevoked, w.onLost, w.restart
 	cfg.OnAssigning = w.slowly
@@ -269,26 +259,11 @@ func (w *worker) find(p client.TopicPartition) *workPart {
 	return xslices.Find(w.parts, func(x *workPart) bool { return x.TopicPartition == p })
 }
 
-// instanceHash returns the hash of group.instance.id, 0 if there is none.
-func (w *worker) instanceHash() uint64 {
-	if !w.cfg.Static {
-		return 0
-	}
-	return history.HashKey([]byte("i" + strconv.Itoa(int(w.h.Node()))))
-}
-
 // recordAssignment records the assignment or loss of partitions.
 func (w *worker) recordAssignment(kind history.Kind, parts []client.TopicPartition, why string) {
-	since := int64(0)
-	if kind == history.Assigned {
-		since = int64(w.m.Since())
-	}
 	for _, p := range parts {
 		if o := w.find(p); o != nil {
-			w.add(history.Event{
-				Kind: kind, Key: w.instanceHash(), Group: int32(w.cfg.Group), Generation: o.generation, Session: o.session, Topic: history.TopicID(o.id), Partition: p.Partition,
-				Timestamp: since, Why: why,
-			})
+			w.member.Assignment(kind, w.m, o.Owned, why)
 		}
 	}
 }
@@ -297,11 +272,10 @@ func (w *worker) onAssigned(parts []client.TopicPartition) {
 	id, generation := w.m.Generation()
 	w.assigned = history.MemberExpelled{Group: w.run.GroupID(int32(w.cfg.Group)), ID: id, Generation: generation, Since: w.h.Now()}
 	for _, p := range parts {
-		t, _ := w.k.Cluster().Topic(p.Topic)
-		w.parts = append(w.parts, workPart{TopicPartition: p, id: t.ID, session: w.run.History.NewSession(), generation: generation, committed: -1, next: -1, epoch: -1})
+		w.parts = append(w.parts, workPart{Owned: w.member.Own(w.k, p), committed: -1, next: -1, epoch: -1})
 	}
 	for i := range w.parts {
-		w.parts[i].generation = generation
+		w.parts[i].Generation = generation
 	}
 	w.recordAssignment(history.Assigned, w.names(), "")
 }
@@ -345,17 +319,14 @@ func (w *worker) onPosition(topic string, id client.TopicID, partition int32, of
 	if o == nil {
 		return
 	}
-	if o.id != id && o.id != (client.TopicID{}) {
+	if o.ID != id && o.ID != (client.TopicID{}) {
 		w.replaceTopic(o, id)
 	}
-	o.id, o.next, o.epoch = id, offset, -1
+	o.ID, o.next, o.epoch = id, offset, -1
 	if o.committed < 0 || why != history.WhySeek {
 		o.committed = offset
 	}
-	w.add(history.Event{
-		Kind: history.Positioned, Session: o.session, Topic: history.TopicID(id), Partition: partition, Offset: offset, Why: why, LeaderEpoch: w.k.ResetEpoch(topic, partition), Committed: true,
-		Lagging: w.k.ResetByFollower(topic, partition),
-	})
+	w.Add(Positioned(w.k, o.Session, true, topic, id, partition, offset, why))
 }
 
 // replaceTopic records that a partition of a new topic replaces the one of a deleted topic with the same name. The
@@ -363,7 +334,7 @@ func (w *worker) onPosition(topic string, id client.TopicID, partition int32, of
 func (w *worker) replaceTopic(o *workPart, id client.TopicID) {
 	one := []client.TopicPartition{o.TopicPartition}
 	w.recordAssignment(history.Lost, one, "")
-	o.id, o.session = id, w.run.History.NewSession()
+	o.ID, o.Session = id, w.run.History.NewSession()
 	w.recordAssignment(history.Assigned, one, "")
 }
 
@@ -378,10 +349,10 @@ func (w *worker) onRecord(r *client.Record) {
 		return
 	}
 	e := Observed(history.Delivered, r)
-	e.Session, e.Committed = o.session, true
-	w.add(e)
+	e.Session, e.Committed = o.Session, true
+	w.Add(e)
 	o.next, o.epoch = r.Offset+1, r.LeaderEpoch
-	in := input{TopicPartition: o.TopicPartition, id: o.id, session: o.session, offset: r.Offset, record: e.Record}
+	in := input{TopicPartition: o.TopicPartition, id: o.ID, session: o.Session, offset: r.Offset, record: e.Record}
 	w.inputs.add(in)
 	switch w.cfg.Promise {
 	case AtMostOnce:
@@ -392,7 +363,7 @@ func (w *worker) onRecord(r *client.Record) {
 	}
 	if w.cfg.Promise == ExactlyOnce && w.txn == 0 {
 		var err error
-		if w.txn, err = w.beginTxn(w.p, w.instance); err != nil {
+		if w.txn, err = w.beginTxn(w.p); err != nil {
 			w.after(0, func() { w.restart(err) })
 			return
 		}
@@ -469,28 +440,15 @@ func (w *worker) offsets() (list []client.GroupOffset) {
 	return list
 }
 
-// recordCommit records the request to commit offsets. The returned function records the result.
-func (w *worker) recordCommit(kind, done history.Kind, offsets []client.GroupOffset) func(outcome history.Outcome, again bool, err error) {
-	var ops []int64
-	for _, o := range offsets {
-		p := w.find(o.TopicPartition)
-		op := w.run.History.NewOp()
-		ops = append(ops, op)
-		_, generation := w.m.Generation()
-		why := ""
-		if !w.run.serves(client.Topic{Name: o.Topic, ID: p.id}) {
+// positions adds to offsets what the history needs.
+func (w *worker) positions(offsets []client.GroupOffset) []Position {
+	return xslices.Map(offsets, func(o client.GroupOffset) Position {
+		p, why := w.find(o.TopicPartition), ""
+		if !w.run.serves(client.Topic{Name: o.Topic, ID: p.ID}) {
 			why = history.WhyUnsettled
 		}
-		w.add(history.Event{
-			Kind: kind, Why: why, Op: op, Txn: w.txn, Group: int32(w.cfg.Group), Generation: generation, Session: p.session,
-			Topic: history.TopicID(p.id), Partition: o.Partition, Offset: o.Offset,
-		})
-	}
-	return func(outcome history.Outcome, again bool, err error) {
-		for _, op := range ops {
-			w.add(history.Event{Kind: done, Op: op, Outcome: outcome, Err: client.Code(err), Again: again})
-		}
-	}
+		return Position{o, p.ID, p.Session, why}
+	})
 }
 
 // onCommitted notes that offsets are committed.
@@ -520,17 +478,8 @@ func (w *worker) commitPlain(offsets []client.GroupOffset) {
 		w.resume()
 		return
 	}
-	m, done := w.m, w.recordCommit(history.CommitInvoked, history.CommitDone, offsets)
-	m.Commit(offsets, func(again bool, err error) {
-		outcome := history.OK
-		var unknown client.ErrCommitUnknown
-		switch {
-		case errors.As(err, &unknown):
-			outcome = history.Info
-		case err != nil:
-			outcome = history.Fail
-		}
-		done(outcome, again, err)
+	m := w.m
+	w.member.Commit(m, w.positions(offsets), func(outcome history.Outcome, _ error) {
 		if w.m != m {
 			return
 		}

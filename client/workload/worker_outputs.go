@@ -10,15 +10,15 @@ import (
 func (w *worker) write(in input) {
 	t, _ := w.p.Cluster().Topic(w.topicName(w.cfg.Output))
 	w.counter++
-	id := history.MakeID(w.instance, w.counter)
+	id := history.MakeID(w.p.Instance, w.counter)
 	m := &client.Message{Topic: t.Name, Partition: int32((int64(in.Partition) + in.offset%int64(t.Partitions)) % int64(t.Partitions)), TimestampMs: w.h.WallMs()}
 	special := w.choose(&w.cfg.DataSettings, true)
 	m.Key = w.run.keyFor(t.Name, uint64(id), special.key)
 	special.fill(m, w.run.InValue(id), t.ID, w.cfg.RecordBytes)
 	w.unacknowledged++
-	instance := w.instance
+	p := w.p
 	m.Done = func(_ *client.Message, r client.Result) {
-		if instance != w.instance {
+		if p != w.p {
 			return
 		}
 		w.unacknowledged--
@@ -69,7 +69,7 @@ func (w *worker) writeAgain() {
 	for _, in := range redo {
 		w.unacknowledged--
 		switch o := w.find(in.TopicPartition); {
-		case o == nil || o.session != in.session:
+		case o == nil || o.Session != in.session:
 		case w.stopped:
 			w.outputLost = true
 		default:
@@ -82,7 +82,7 @@ func (w *worker) writeAgain() {
 // The history gets the event when all earlier inputs of the partition are processed, too.
 func (w *worker) processed(in input) {
 	for _, o := range w.inputs.finish(in) {
-		w.add(history.Event{
+		w.Add(history.Event{
 			Kind: history.Processed, Group: int32(w.cfg.Group), Session: o.session, Topic: history.TopicID(o.id), Partition: o.Partition,
 			Offset: o.offset, Record: o.record,
 		})

@@ -15,9 +15,10 @@ func (w *worker) commitTxn(offsets []client.GroupOffset) {
 		w.endTxn(true, nil)
 		return
 	}
-	p, done := w.p, w.recordCommit(history.TxnOffsets, history.TxnOffsetsDone, offsets)
-	p.SendOffsets(offsets, w.m.InTransaction(), func(r client.TxnResult) {
-		done(r.Outcome, false, r.Err)
+	p := w.p
+	_, generation := w.m.Generation()
+	e := history.Event{Txn: w.txn, Client: int32(w.h.Node()), Group: w.member.Group, Generation: generation}
+	p.SendOffsets(w.positions(offsets), w.m.InTransaction(), e, func(r client.TxnResult) {
 		switch {
 		case p != w.p:
 		case r.Outcome == history.OK:
@@ -37,9 +38,8 @@ func (w *worker) abort() {
 }
 
 func (w *worker) endTxn(commit bool, offsets []client.GroupOffset) {
-	p, done := w.p, w.recordTxnEnd(w.txn, commit)
-	p.EndTransaction(commit, func(r client.TxnResult) {
-		done(r)
+	p := w.p
+	p.EndTransaction(w.txn, commit, func(r client.TxnResult) {
 		switch {
 		case p != w.p:
 		case r.Outcome == history.OK && commit:
@@ -56,13 +56,4 @@ func (w *worker) endTxn(commit bool, offsets []client.GroupOffset) {
 			w.restart(r.Err)
 		}
 	})
-}
-
-// recordTxnEnd records the request to end a transaction. The returned function records the result.
-func (p *program) recordTxnEnd(txn int64, commit bool) func(r client.TxnResult) {
-	op := p.run.History.NewOp()
-	p.add(history.Event{Kind: history.TxnEndInvoked, Op: op, Txn: txn, Commit: commit})
-	return func(r client.TxnResult) {
-		p.add(history.Event{Kind: history.TxnEndDone, Op: op, Txn: txn, Commit: commit, Outcome: r.Outcome, Err: client.Code(r.Err)})
-	}
 }

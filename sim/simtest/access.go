@@ -3,6 +3,7 @@ package simtest
 import (
 	"crypto/tls"
 
+	"trial/engine/kafka/setup"
 	"trial/sim/cluster"
 	"trial/sim/cluster/scripted"
 )
@@ -25,38 +26,43 @@ func (c *Cluster) RunAs(user string, clients ...string) {
 
 // AddACL adds an ACL, as in "allow alice read topic orders", and waits for the result. As in Kafka, the controller has
 // then committed the change, and each broker applies it a little later.
-func (c *Cluster) AddACL(acl string) error { return c.change("AddACL", acl, (*scripted.Admin).AddACL) }
+func (c *Cluster) AddACL(acl string) error { return c.changeACL("AddACL", acl, false) }
 
 // RemoveACL removes an ACL and waits for the result.
-func (c *Cluster) RemoveACL(acl string) error {
-	return c.change("RemoveACL", acl, (*scripted.Admin).RemoveACL)
-}
+func (c *Cluster) RemoveACL(acl string) error { return c.changeACL("RemoveACL", acl, true) }
 
 // SetUser creates a SCRAM user, or changes its password, and waits for the result. Simulated clients that are created
 // later use this password.
 func (c *Cluster) SetUser(name, password string) error {
-	return c.change("SetUser", name, func(a *scripted.Admin, name string) *scripted.Asked { return a.SetUser(name, password) })
+	u := setup.User{Name: name, Password: password}
+	return c.change("SetUser", name, setup.Change{User: &u}, u.Validate())
 }
 
 // RemoveUser removes a user's SCRAM credentials and waits for the result. Open sessions continue. PLAIN passwords keep
 // working, because Kafka reads them from a JAAS file.
 func (c *Cluster) RemoveUser(name string) error {
-	return c.change("RemoveUser", name, (*scripted.Admin).RemoveUser)
+	return c.change("RemoveUser", name, setup.Change{User: &setup.User{Name: name}, Remove: true}, nil)
 }
 
 // SetQuota sets a quota, as in "user alice producer_byte_rate=1048576", and waits for the result.
-func (c *Cluster) SetQuota(quota string) error {
-	return c.change("SetQuota", quota, (*scripted.Admin).SetQuota)
-}
+func (c *Cluster) SetQuota(quota string) error { return c.changeQuota("SetQuota", quota, false) }
 
 // RemoveQuota removes quotas, written as for SetQuota, and waits for the result.
-func (c *Cluster) RemoveQuota(quota string) error {
-	return c.change("RemoveQuota", quota, (*scripted.Admin).RemoveQuota)
+func (c *Cluster) RemoveQuota(quota string) error { return c.changeQuota("RemoveQuota", quota, true) }
+
+func (c *Cluster) changeACL(method, text string, remove bool) error {
+	acl, err := setup.ParseACL(text)
+	return c.change(method, text, setup.Change{ACL: &acl, Remove: remove}, err)
 }
 
-func (c *Cluster) change(method, text string, do func(*scripted.Admin, string) *scripted.Asked) error {
+func (c *Cluster) changeQuota(method, text string, remove bool) error {
+	quota, err := setup.ParseQuota(text)
+	return c.change(method, text, setup.Change{Quota: &quota, Remove: remove}, err)
+}
+
+func (c *Cluster) change(method, text string, change setup.Change, invalid error) error {
 	c.call("%s %s", method, text)
-	return c.ask(func(a *scripted.Admin) *scripted.Asked { return do(a, text) })
+	return c.ask(func(a *scripted.Admin) *scripted.Asked { return a.ChangeAccess(change, invalid) })
 }
 
 // TLSConfig returns a TLS client configuration for the brokers, which accept TLS on every address. If user isn't empty,

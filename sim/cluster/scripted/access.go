@@ -42,43 +42,8 @@ func (s *Clients) AsSuperUser(cfg *client.AdminConfig) {
 	}
 }
 
-// AddACL adds an ACL, as in "allow alice read topic orders".
-func (a *Admin) AddACL(text string) *Asked {
-	acl, err := setup.ParseACL(text)
-	return a.changeAccess(setup.Change{ACL: &acl}, err)
-}
-
-// RemoveACL removes the entries of an ACL.
-func (a *Admin) RemoveACL(text string) *Asked {
-	acl, err := setup.ParseACL(text)
-	return a.changeAccess(setup.Change{ACL: &acl, Remove: true}, err)
-}
-
-// SetUser creates a user of SCRAM, or changes its password.
-func (a *Admin) SetUser(name, password string) *Asked {
-	u := setup.User{Name: name, Password: password}
-	return a.changeAccess(setup.Change{User: &u}, u.Validate())
-}
-
-// RemoveUser removes the SCRAM credentials of a user. Its open sessions continue.
-func (a *Admin) RemoveUser(name string) *Asked {
-	return a.changeAccess(setup.Change{User: &setup.User{Name: name}, Remove: true}, nil)
-}
-
-// SetQuota sets a quota, as in "user alice producer_byte_rate=1048576".
-func (a *Admin) SetQuota(text string) *Asked {
-	q, err := setup.ParseQuota(text)
-	return a.changeAccess(setup.Change{Quota: &q}, err)
-}
-
-// RemoveQuota removes the quotas that a text of SetQuota names.
-func (a *Admin) RemoveQuota(text string) *Asked {
-	q, err := setup.ParseQuota(text)
-	return a.changeAccess(setup.Change{Quota: &q, Remove: true}, err)
-}
-
-// changeAccess makes a change, unless err says why it is not valid.
-func (a *Admin) changeAccess(change setup.Change, err error) *Asked {
+// ChangeAccess changes an ACL, a user or a quota, unless err says why it is not valid.
+func (a *Admin) ChangeAccess(change setup.Change, err error) *Asked {
 	if err != nil {
 		return &Asked{What: "change of access", Outcome: history.Fail, Err: err, Offset: -1, At: a.s.w.Now()}
 	}

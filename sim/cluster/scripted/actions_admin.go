@@ -28,7 +28,7 @@ func (s *Clients) administer(a *plan.Action) (err error) {
 	if len(a.Args) == 0 { // acl, user or quota
 		change, err := a.AccessChange()
 		if err == nil {
-			s.follow(a, s.admin.changeAccess(change, nil))
+			s.follow(a, s.admin.ChangeAccess(change, nil))
 		}
 		return err
 	}

@@ -8,7 +8,6 @@ import (
 	"trial/client"
 	"trial/client/workload"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/world"
 )
 
 // Execute executes an action that is no fault.
@@ -46,7 +45,7 @@ func (s *Clients) startLoadedProducer(a *plan.Action) error {
 		return nil
 	}
 	p := &Producer{own: true, load: &load{Load: l}}
-	if err := s.startProducer(p, name, workload.Producer, func() world.ManualProgram { return &producerProgram{p: p} }, change); err != nil {
+	if err := s.startProducer(p, name, workload.Producer, func() program { return &producerProgram{p: p} }, change); err != nil {
 		return err
 	}
 	s.producers = append(s.producers, p)

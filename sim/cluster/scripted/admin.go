@@ -65,7 +65,7 @@ func (s *Clients) Admin(name string, change ...func(*client.AdminConfig)) (*Admi
 	if err := cmp.Or(s.w.LogIn(name, &a.cfg.Config), a.cfg.Validate()); err != nil {
 		return nil, err
 	}
-	h, err := s.newClient(name, workload.Admin, func() world.ManualProgram { return &adminProgram{a: a} })
+	h, err := s.newClient(name, workload.Admin, func() program { return &adminProgram{a: a} })
 	if err != nil {
 		return nil, err
 	}
@@ -174,10 +174,9 @@ func errorIf(isValid bool, err error) error {
 func (a *Admin) change(what string, repeated error, do func(*client.Admin, func(client.AdminReply))) *Asked {
 	asked := &Asked{What: what, Offset: -1}
 	a.run(asked, func(l *adminProgram) {
-		op := a.node.Cluster.History.NewOp()
-		l.add(history.Event{Kind: history.AdminInvoked, Op: op, Why: what})
+		record := l.rec.AdminRequest(what)
 		do(l.c, func(r client.AdminReply) {
-			l.add(history.Event{Kind: history.AdminDone, Op: op, Outcome: r.Outcome, Err: r.Code, Why: what})
+			record(r)
 			if r.Outcome == history.Info && repeated != nil && errors.Is(r.Err, repeated) {
 				r.Outcome, r.Err = history.OK, nil
 			}
@@ -198,28 +197,21 @@ func (a *Admin) run(asked *Asked, do func(*adminProgram)) {
 
 // adminProgram is one incarnation of an Admin.
 type adminProgram struct {
+	incarnation
 	a      *Admin
-	h      engine.Host
 	c      *client.Admin
-	open   []*Asked
 	ending bool
 }
 
 // Boot starts the client.
 func (l *adminProgram) Boot(h engine.Host) {
-	l.h = h
-	l.a.node.Started(h)
+	l.boot(h)
 	c, err := client.NewAdmin(h, l.a.cfg)
 	if err != nil {
-		l.a.node.Exit(h, err)
+		l.node.Exit(h, err)
 		return
 	}
 	l.c = c
-}
-
-// Accept refuses all connections.
-func (l *adminProgram) Accept(engine.ConnID, engine.ListenerID, string) engine.ConnHandler {
-	return nil
 }
 
 // Stop ends the client after its last operation.
@@ -231,45 +223,37 @@ func (l *adminProgram) Stop() {
 func (l *adminProgram) finish() {
 	if l.ending && len(l.open) == 0 {
 		l.c.Close()
-		l.a.node.Exit(l.h, nil)
+		l.node.Exit(l.h, nil)
 	}
 }
 
-func (l *adminProgram) add(e history.Event) { l.a.node.Record(l.h.Now(), e) }
-
 func (l *adminProgram) done(asked *Asked, outcome history.Outcome, err error) {
 	asked.end(l.h.Now(), outcome, err)
-	l.open = slices.DeleteFunc(l.open, func(o *Asked) bool { return o == asked })
+	l.forget(asked)
 	l.finish()
 }
 
 func (l *adminProgram) topicID(name string) (id history.TopicID) {
-	if t := l.a.node.Cluster.NewestImage().Topic(name); t != nil {
+	if t := l.node.Cluster.NewestImage().Topic(name); t != nil {
 		id = history.TopicID(t.ID)
 	}
 	return id
 }
 
 func (l *adminProgram) delete(asked *Asked, topic string, partition int32, offset int64) {
-	op := l.a.node.Cluster.History.NewOp()
-	l.add(history.Event{Kind: history.DeleteInvoked, Op: op, Topic: l.topicID(topic), Partition: partition, Offset: offset})
+	op := l.node.Cluster.History.NewOp()
+	l.rec.Add(history.Event{Kind: history.DeleteInvoked, Op: op, Topic: l.topicID(topic), Partition: partition, Offset: offset})
 	l.c.DeleteRecords(topic, partition, offset, func(r client.AdminReply, d client.Deleted) {
-		l.add(history.Event{Kind: history.DeleteDone, Op: op, Outcome: r.Outcome, Query: int64(r.Attempts), Offset: d.Low, LeaderEpoch: d.LeaderEpoch, Err: r.Code})
+		l.rec.Add(history.Event{Kind: history.DeleteDone, Op: op, Outcome: r.Outcome, Query: int64(r.Attempts), Offset: d.Low, LeaderEpoch: d.LeaderEpoch, Err: r.Code})
 		asked.Offset = d.Low
 		l.done(asked, r.Outcome, r.Err)
 	})
 }
 
 func (l *adminProgram) offset(asked *Asked, topic string, partition int32, which int64) {
-	id := l.topicID(topic)
-	op := l.a.node.Cluster.History.NewOp()
-	l.add(history.Event{Kind: history.ListInvoked, Op: op, Topic: id, Partition: partition, Query: which})
-	l.c.ListOffsets(topic, partition, which, false, func(r client.AdminReply, o client.Offset) {
-		e := workload.Listed(op, which, r, o)
-		if history.TopicID(o.TopicID) != id {
-			e.Outcome, e.Offset = history.Fail, -1
-		}
-		l.add(e)
+	t := client.Topic{Name: topic, ID: client.TopicID(l.topicID(topic))}
+	isOwn := func(o client.Offset) bool { return o.TopicID == t.ID }
+	l.rec.ListOffsets(l.c, t, partition, which, false, isOwn, func(r client.AdminReply, o client.Offset) {
 		asked.Offset = o.Offset
 		if r.Err != nil {
 			asked.Offset = -1
@@ -279,13 +263,7 @@ func (l *adminProgram) offset(asked *Asked, topic string, partition int32, which
 }
 
 // Lost ends the open operations of a killed process.
-func (l *adminProgram) Lost() {
-	now := l.a.node.Cluster.Now()
-	for _, o := range l.open {
-		o.end(now, history.Info, ErrCrashed)
-	}
-	l.open = nil
-}
+func (l *adminProgram) Lost() { l.endOpen(ErrCrashed) }
 
 // ExpectTopic tells the checkers the configs of a topic that is about to be created.
 func (s *Clients) ExpectTopic(t checks.Topic) { s.createdTopics = append(s.createdTopics, t) }

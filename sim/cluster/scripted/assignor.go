@@ -22,7 +22,7 @@ func (l *groupProgram) assign(members []client.Subscriber, partitions []client.T
 	callUser("assignor", func() { a.given = l.g.cfg.Assign(copies, slices.Clone(partitions)) })
 	if rule, flaw := a.flaw(); rule != "" {
 		reason := fmt.Sprintf("its assignor for group %s %s. It returned %v", l.g.Group(), flaw, a)
-		l.g.node.Cluster.Fail(sim.Violation{Rule: rule, Node: l.h.Node(), Incarnation: l.h.Incarnation(), Reason: reason})
+		l.node.Cluster.Fail(sim.Violation{Rule: rule, Node: l.h.Node(), Incarnation: l.h.Incarnation(), Reason: reason})
 	}
 	return a.given
 }

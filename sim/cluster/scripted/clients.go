@@ -2,6 +2,7 @@ package scripted
 
 import (
 	"fmt"
+	"slices"
 
 	"trial/checks"
 	"trial/checks/all"
@@ -37,7 +38,7 @@ func New(w *world.Cluster, panel *all.Panel, ended func() error, failed func(*pl
 }
 
 // newClient starts a client with a name and a role on a new node.
-func (s *Clients) newClient(name string, role workload.Role, newProgram func() world.ManualProgram) (*world.ManualClient, error) {
+func (s *Clients) newClient(name string, role workload.Role, newProgram func() program) (*world.ManualClient, error) {
 	switch err := s.ended(); {
 	case err != nil:
 		return nil, err
@@ -50,7 +51,53 @@ func (s *Clients) newClient(name string, role workload.Role, newProgram func() w
 	case len(s.w.ManualClients) == plan.MaxManual:
 		return nil, fmt.Errorf("client %s: a run can have %d clients in addition to those of its plan", name, plan.MaxManual)
 	}
-	return s.w.AddManualClient(name, role, newProgram), nil
+	number := len(s.w.ManualClients)
+	return s.w.AddManualClient(name, role, func() world.ManualProgram {
+		l := newProgram()
+		l.base().node = s.w.ManualClients[number]
+		return l
+	}), nil
+}
+
+// program is one incarnation of a client.
+type program interface {
+	world.ManualProgram
+	base() *incarnation
+}
+
+// incarnation is what all programs share.
+type incarnation struct {
+	node *world.ManualClient
+	h    engine.Host // nil before Boot
+	rec  workload.Recorder
+	open []*Asked // calls without a result
+}
+
+func (l *incarnation) base() *incarnation { return l }
+
+func (l *incarnation) boot(h engine.Host) {
+	l.h, l.rec = h, workload.Recorder{Host: h, Log: l.node.Cluster.History}
+	l.node.Started(h)
+}
+
+// Accept refuses all connections.
+func (*incarnation) Accept(engine.ConnID, engine.ListenerID, string) engine.ConnHandler { return nil }
+
+// end gives a call its result. unknown says that it may have taken effect despite its error.
+func (l *incarnation) end(a *Asked, err error, unknown bool) {
+	a.end(l.node.Cluster.Now(), workload.OutcomeOf(err, unknown), err)
+	l.forget(a)
+}
+
+func (l *incarnation) forget(a *Asked) {
+	l.open = slices.DeleteFunc(l.open, func(o *Asked) bool { return o == a })
+}
+
+// endOpen ends all calls, whose results are unknown.
+func (l *incarnation) endOpen(err error) {
+	for _, a := range slices.Clone(l.open) {
+		l.end(a, err, true)
+	}
 }
 
 // Closable is a Producer or a GroupConsumer.

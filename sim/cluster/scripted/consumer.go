@@ -2,7 +2,6 @@ package scripted
 
 import (
 	"cmp"
-	"errors"
 	"slices"
 
 	"trial/checks/history"
@@ -57,7 +56,7 @@ func (s *Clients) Consumer(name string, change ...func(*client.ConsumerConfig)) 
 	if err := cmp.Or(s.w.LogIn(name, &c.cfg.Config), c.cfg.Validate(), s.checkConsumer(c.cfg)); err != nil {
 		return nil, err
 	}
-	h, err := s.newClient(name, workload.Consumer, func() world.ManualProgram { return &consumerProgram{c: c} })
+	h, err := s.newClient(name, workload.Consumer, func() program { return &consumerProgram{c: c} })
 	if err != nil {
 		return nil, err
 	}
@@ -98,8 +97,8 @@ func (c *Consumer) find(topic string, partition int32) int {
 
 // consumerProgram is one incarnation of a Consumer.
 type consumerProgram struct {
+	incarnation
 	c        *Consumer
-	h        engine.Host
 	k        *client.Consumer
 	sessions []session
 }
@@ -114,13 +113,13 @@ type session struct {
 
 // Boot starts the client.
 func (l *consumerProgram) Boot(h engine.Host) {
-	l.h, l.c.records = h, nil
-	l.c.node.Started(h)
-	cfg := consumerCallbacks(l.c.node.Cluster, l.c.cfg, l)
+	l.c.records = nil
+	l.boot(h)
+	cfg := consumerCallbacks(l.node.Cluster, l.c.cfg, l)
 	cfg.OnFetch = bothOnFetch(l.onFetch, cfg.OnFetch)
 	k, err := client.NewConsumer(h, cfg)
 	if err != nil {
-		l.c.node.Exit(h, err)
+		l.node.Exit(h, err)
 		return
 	}
 	l.k = k
@@ -131,21 +130,16 @@ func (l *consumerProgram) Boot(h engine.Host) {
 	}
 }
 
-// Accept refuses all connections.
-func (l *consumerProgram) Accept(engine.ConnID, engine.ListenerID, string) engine.ConnHandler {
-	return nil
-}
-
 // Stop ends the client.
 func (l *consumerProgram) Stop() {
 	l.k.Close()
-	l.c.node.Exit(l.h, nil)
+	l.node.Exit(l.h, nil)
 }
 
 func (l *consumerProgram) Lost() {}
 
 func (l *consumerProgram) assign(a assigned) {
-	id := l.c.node.Cluster.History.NewSession()
+	id := l.node.Cluster.History.NewSession()
 	if s := l.session(a.topic, a.partition); s != nil {
 		s.id = id
 	} else {
@@ -163,15 +157,13 @@ func (l *consumerProgram) session(topic string, partition int32) *session {
 	return &l.sessions[i]
 }
 
-func (l *consumerProgram) add(e history.Event) { l.c.node.Record(l.h.Now(), e) }
-
 func (l *consumerProgram) onRecord(r *client.Record) {
-	e := delivered(l.c.node.Cluster, r)
+	e := delivered(l.node.Cluster, r)
 	s := l.session(r.Topic, r.Partition)
 	s.beyond = false
 	e.Session, e.Committed = s.id, l.c.cfg.ReadCommitted
-	l.add(e)
-	l.c.records = append(l.c.records, recordOf(l.c.node.Cluster, r, l.h.Now()))
+	l.rec.Add(e)
+	l.c.records = append(l.c.records, recordOf(l.node.Cluster, r, l.h.Now()))
 }
 
 // delivered returns the event for a record that a client has received.
@@ -189,32 +181,20 @@ func recordOf(w *world.Cluster, r *client.Record, at clock.Instant) Record {
 func (l *consumerProgram) onPosition(topic string, id client.TopicID, partition int32, offset int64, why string) {
 	s := l.session(topic, partition)
 	if outOfRange := why == history.WhyReset || why == history.WhyLatest; outOfRange && s.beyond {
-		s.id, s.beyond = l.c.node.Cluster.History.NewSession(), false // within one session, a move back means that records are lost
+		s.id, s.beyond = l.node.Cluster.History.NewSession(), false // within one session, a move back means that records are lost
 	}
-	l.add(history.Event{
-		Kind: history.Positioned, Session: s.id, Topic: history.TopicID(id),
-		Partition: partition, Offset: offset, Why: why, LeaderEpoch: l.k.ResetEpoch(topic, partition), Committed: l.c.cfg.ReadCommitted,
-		Lagging: l.k.ResetByFollower(topic, partition),
-	})
+	l.rec.Add(workload.Positioned(l.k, s.id, l.c.cfg.ReadCommitted, topic, id, partition, offset, why))
 }
 
 func (l *consumerProgram) onFetch(f *client.Fetch) {
 	if !f.Done {
-		f.Tag = l.c.node.Cluster.History.Len()
+		f.Tag = l.node.Cluster.History.Len()
 	} else if s := l.session(f.Topic, f.Partition); s != nil && f.Err == nil && !f.FromFollower {
-		s.fetches.Add(l.h.Now(), history.TopicID(f.TopicID), f.Partition, f.Offset, f.HighWatermark, f.LeaderEpoch, f.Tag, l.add)
+		s.fetches.Add(l.h.Now(), history.TopicID(f.TopicID), f.Partition, f.Offset, f.HighWatermark, f.LeaderEpoch, f.Tag, l.rec.Add)
 	}
 }
 
 func (l *consumerProgram) onFetchError(topic string, partition int32, offset int64, err error) {
-	var damaged *client.CorruptError
-	if !errors.As(err, &damaged) {
-		l.h.Logf(engine.Info, "consumer %s-%d@%d: %v", topic, partition, offset, err)
-		return
-	}
 	t, _ := l.k.Cluster().Topic(topic)
-	l.add(history.Event{
-		Kind: history.Delivered, Session: l.session(topic, partition).id, Topic: history.TopicID(t.ID),
-		Partition: partition, Offset: offset, Bad: damaged.Error(),
-	})
+	l.rec.FetchError(l.session(topic, partition).id, t.ID, topic, partition, offset, err)
 }

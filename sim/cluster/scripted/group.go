@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"trial/checks/history"
 	"trial/client"
 	"trial/client/workload"
 	"trial/clock"
@@ -108,7 +109,7 @@ func (s *Clients) startGroupConsumer(g *GroupConsumer, name string, membership c
 	if err := cmp.Or(s.w.LogIn(name, &c.Consumer.Config), valid); err != nil {
 		return err
 	}
-	node, err := s.newClient(name, workload.Worker, func() world.ManualProgram { return &groupProgram{g: g} })
+	node, err := s.newClient(name, workload.Worker, func() program { return &groupProgram{g: g} })
 	if err != nil {
 		return err
 	}
@@ -269,7 +270,7 @@ func (g *GroupConsumer) ask(what string, do func(*groupProgram, *Asked)) *Asked 
 	a := &Asked{What: what, Offset: -1}
 	l := g.program()
 	if l == nil || !g.node.Call(func() { do(l, a) }) {
-		a.end(g.s.w.Now(), outcomeOf(ErrDown, false), ErrDown)
+		a.end(g.s.w.Now(), history.Fail, ErrDown)
 		return a
 	}
 	l.open = append(l.open, a)

@@ -30,7 +30,7 @@ func (l *groupProgram) continuation(f func()) func() {
 	return func() {
 		if !called && l.g.program() == l {
 			called = true
-			l.g.node.Call(f)
+			l.node.Call(f)
 		}
 	}
 }

@@ -1,24 +1,24 @@
 package scripted
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"trial/checks/history"
 	"trial/client"
+	"trial/client/workload"
+	"trial/internal/xslices"
 )
 
 func (l *groupProgram) onAssigned(parts []client.TopicPartition) {
 	_, generation := l.m.Generation()
 	*l.as, l.toldClose = l.m.InTransaction(), false
 	for _, p := range parts {
-		t, _ := l.k.Cluster().Topic(p.Topic)
-		l.addPart(p, t.ID)
+		l.addPart(l.member.Own(l.k, p))
 	}
 	for i := range l.parts {
-		l.parts[i].generation = generation
+		l.parts[i].Generation = generation
 	}
 	l.recordAssignment(history.Assigned, l.names())
 	if len(parts) > 0 || l.g.cfg.Protocol == client.ClassicProtocol {
@@ -31,28 +31,15 @@ func (l *groupProgram) onAssigned(parts []client.TopicPartition) {
 	l.awaitRecords()
 }
 
-func (l *groupProgram) addPart(p client.TopicPartition, id client.TopicID) {
-	l.parts = append(l.parts, groupPart{
-		TopicPartition: p, id: id, session: l.g.node.Cluster.History.NewSession(), first: -1, next: -1, epoch: -1, committed: -1,
-	})
+func (l *groupProgram) addPart(p workload.Owned) {
+	l.parts = append(l.parts, groupPart{Owned: p, first: -1, next: -1, epoch: -1, committed: -1})
 }
 
 // recordAssignment records the assignment, revocation or loss of partitions.
 func (l *groupProgram) recordAssignment(kind history.Kind, parts []client.TopicPartition) {
-	if l.g.alone {
-		return
-	}
-	e := history.Event{Kind: kind, Group: l.g.number}
-	if l.g.cfg.InstanceID != "" {
-		e.Key = history.HashKey([]byte(l.g.cfg.InstanceID))
-	}
-	if kind == history.Assigned {
-		e.Timestamp = int64(l.m.Since())
-	}
 	for _, name := range parts {
-		if p := l.find(name.Topic, name.Partition); p != nil {
-			e.Generation, e.Session, e.Topic, e.Partition = p.generation, p.session, history.TopicID(p.id), p.Partition
-			l.add(e)
+		if p := l.find(name.Topic, name.Partition); p != nil && !l.g.alone {
+			l.member.Assignment(kind, l.m, p.Owned, "")
 		}
 	}
 }
@@ -114,7 +101,7 @@ func (l *groupProgram) positionIn(p *groupPart) position {
 			next = consumed // after transaction markers or aborted records
 		}
 	}
-	return position{next, p.id, p.session, next.Offset != p.first}
+	return position{workload.Position{GroupOffset: next, ID: p.ID, Session: p.Session}, next.Offset != p.first}
 }
 
 // uncommitted returns the positions that this consumer has not committed.
@@ -150,7 +137,7 @@ func (l *groupProgram) scheduleCommit() {
 func (l *groupProgram) commitFor(a *Asked, positions []position) {
 	owned := func(p position) bool {
 		o := l.find(p.Topic, p.Partition)
-		return o != nil && o.session == p.session
+		return o != nil && o.Session == p.Session
 	}
 	if len(positions) == 0 && l.g.inService && l.g.err == nil { // Java sends no request then
 		l.end(a, nil, false)
@@ -194,39 +181,24 @@ func (l *groupProgram) generation() int32 {
 
 // commit commits positions in partitions that the consumer owns. It returns false if there are none, or if it can't now.
 func (l *groupProgram) commit(positions []position, done func(err error, unknown bool)) bool {
-	generation := l.generation()
-	if len(positions) == 0 || generation <= 0 && !l.commitsAsOutsider() || l.m.Rebalancing() {
+	if len(positions) == 0 || l.generation() <= 0 && !l.commitsAsOutsider() || l.m.Rebalancing() {
 		return false
-	}
-	var offsets []client.GroupOffset
-	var ops []int64
-	for _, p := range positions {
-		op := l.g.node.Cluster.History.NewOp()
-		offsets, ops = append(offsets, p.GroupOffset), append(ops, op)
-		l.add(history.Event{
-			Kind: history.CommitInvoked, Op: op, Group: l.g.number, Generation: generation, Session: p.session, Topic: history.TopicID(p.id), Partition: p.Partition, Offset: p.Offset,
-		})
 	}
 	l.commits++
 	m := l.m
-	m.Commit(offsets, func(again bool, err error) {
-		var mayHappen client.ErrCommitUnknown
-		unknown := errors.As(err, &mayHappen)
-		for _, op := range ops {
-			l.add(history.Event{Kind: history.CommitDone, Op: op, Outcome: outcomeOf(err, unknown), Err: client.Code(err), Again: again})
-		}
+	l.member.Commit(m, xslices.Map(positions, func(p position) workload.Position { return p.Position }), func(outcome history.Outcome, err error) {
 		if l.m != m {
 			return
 		}
 		l.commits--
 		if err == nil {
 			for _, p := range positions {
-				if o := l.find(p.Topic, p.Partition); o != nil && o.session == p.session {
+				if o := l.find(p.Topic, p.Partition); o != nil && o.Session == p.Session {
 					o.committed = p.Offset
 				}
 			}
 		}
-		done(err, unknown)
+		done(err, outcome == history.Info)
 		l.continueRevocation()
 	})
 	return true
@@ -260,7 +232,7 @@ func (l *groupProgram) seekToCommitted(a *Asked) {
 		}
 		for _, was := range sessions {
 			p := l.find(was.Topic, was.Partition)
-			if p == nil || p.session != was.session {
+			if p == nil || p.Session != was.Session {
 				continue // it was assigned again, and so starts at its committed offset
 			}
 			i := slices.IndexFunc(offsets, func(o client.GroupOffset) bool { return o.TopicPartition == p.TopicPartition && o.Offset >= 0 })

@@ -20,7 +20,7 @@ var ErrNegativeOffset = errors.New("the offset of a seek must not be negative (I
 
 // call runs f in the next event of the process, unless the consumer has ended by then.
 func (l *groupProgram) call(f func()) {
-	l.g.node.Call(func() {
+	l.node.Call(func() {
 		if l.k != nil {
 			f()
 		}
@@ -62,7 +62,7 @@ func (g *GroupConsumer) part(name client.TopicPartition) (*groupProgram, *groupP
 // later calls f in the next event, if the consumer has had the partition ever since.
 func (l *groupProgram) later(was groupPart, f func(*groupPart)) {
 	l.call(func() {
-		if p := l.find(was.Topic, was.Partition); p != nil && p.session == was.session {
+		if p := l.find(was.Topic, was.Partition); p != nil && p.Session == was.Session {
 			f(p)
 		}
 	})

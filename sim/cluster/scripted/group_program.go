@@ -1,12 +1,12 @@
 package scripted
 
 import (
-	"errors"
 	"slices"
 	"strconv"
 
 	"trial/checks/history"
 	"trial/client"
+	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/xslices"
@@ -15,22 +15,22 @@ import (
 
 // groupProgram is one incarnation of a GroupConsumer.
 type groupProgram struct {
+	incarnation
 	g      *GroupConsumer
-	h      engine.Host
 	k      *client.Consumer
 	m      *client.Member      // nil before it joins, and after it has left
 	as     *client.GroupMember // the latest membership of m
-	starts int                 // number of clients that this process has created
+	member workload.RecordedMember
+	starts int // number of clients that this process has created
 
 	parts     []groupPart
 	polls     []*Polled // calls of Poll that have not started
 	poll      *Polled   // the call of Poll in progress
 	gone      *revocation
-	open      []*Asked // operations of the caller without a result
-	commits   int      // in progress
-	seeking   bool     // to the committed offsets
-	paused    bool     // no records are delivered
-	expired   bool     // it has left the group, because the caller did not poll
+	commits   int  // in progress
+	seeking   bool // to the committed offsets
+	paused    bool // no records are delivered
+	expired   bool // it has left the group, because the caller did not poll
 	w         *worker
 	closing   bool // the consumer is being closed
 	ending    bool // and the process, too
@@ -53,14 +53,11 @@ type groupProgram struct {
 
 // groupPart is a partition that the consumer owns.
 type groupPart struct {
-	client.TopicPartition
-	id         client.TopicID
-	session    int32
-	generation int32
-	first      int64 // first position; -1 unknown
-	next       int64 // after the last record that the application has
-	epoch      int32 // leader epoch of that record, -1 unknown
-	committed  int64 // by this consumer; -1 none
+	workload.Owned
+	first     int64 // first position; -1 unknown
+	next      int64 // after the last record that the application has
+	epoch     int32 // leader epoch of that record, -1 unknown
+	committed int64 // by this consumer; -1 none
 
 	paused bool // by the caller
 	seeks  int  // of the caller, which the client has not seen yet
@@ -70,10 +67,8 @@ type groupPart struct {
 
 // position is the position of the application in a partition.
 type position struct {
-	client.GroupOffset
-	id      client.TopicID
-	session int32
-	moved   bool // the application has records of this session
+	workload.Position
+	moved bool // the application has records of this session
 }
 
 // revocation is a list of partitions that the consumer must return, or has lost.
@@ -88,8 +83,8 @@ type revocation struct {
 
 // Boot starts the clients.
 func (l *groupProgram) Boot(h engine.Host) {
-	l.h = h
-	l.g.node.Started(h)
+	l.boot(h)
+	l.member = workload.RecordedMember{Recorder: l.rec, Group: l.g.number, Instance: l.g.cfg.InstanceID}
 	l.joinTimer.Fire, l.commitTimer.Fire, l.pollTimer.Fire = l.join, l.autoCommit, l.endPoll
 	l.busyTimer.Fire = l.onPollTimeout
 	l.start()
@@ -98,11 +93,11 @@ func (l *groupProgram) Boot(h engine.Host) {
 
 func (l *groupProgram) start() {
 	l.starts++
-	cfg := consumerCallbacks(l.g.node.Cluster, l.g.cfg.Consumer, l)
+	cfg := consumerCallbacks(l.node.Cluster, l.g.cfg.Consumer, l)
 	cfg.Stream += strconv.Itoa(l.starts)
 	k, err := client.NewConsumer(l.h, cfg)
 	if err != nil {
-		l.g.node.Exit(l.h, err)
+		l.node.Exit(l.h, err)
 		return
 	}
 	l.k, l.g.err, l.as = k, nil, &client.GroupMember{}
@@ -126,7 +121,7 @@ func (l *groupProgram) join() {
 	}
 	m, err := client.NewMember(l.k, l.memberCallbacks())
 	if err != nil {
-		l.g.node.Exit(l.h, err)
+		l.node.Exit(l.h, err)
 		return
 	}
 	l.m = m
@@ -136,11 +131,6 @@ func (l *groupProgram) join() {
 	m.BeginPoll(l.failPoll)
 	l.awaitPoll()
 	l.scheduleCommit()
-}
-
-// Accept refuses all connections.
-func (l *groupProgram) Accept(engine.ConnID, engine.ListenerID, string) engine.ConnHandler {
-	return nil
 }
 
 // closeLimit is the default time limit of KafkaConsumer.close.
@@ -161,7 +151,7 @@ func (l *groupProgram) exit() {
 		l.closeClients()
 		l.endAll(ErrCrashed)
 		l.k = nil
-		l.g.node.Exit(l.h, nil)
+		l.node.Exit(l.h, nil)
 	}
 }
 
@@ -172,31 +162,13 @@ func (l *groupProgram) Lost() {
 }
 
 func (l *groupProgram) endAll(err error) {
-	for _, a := range slices.Clone(l.open) {
-		l.end(a, err, true)
-	}
+	l.endOpen(err)
 	for _, p := range l.polls {
 		p.Done = true
 	}
 	if l.polls = nil; l.poll != nil {
 		l.poll.Done, l.poll = true, nil
 	}
-}
-
-// end ends an operation of the caller.
-func (l *groupProgram) end(a *Asked, err error, unknown bool) {
-	a.end(l.g.s.w.Now(), outcomeOf(err, unknown), err)
-	l.open = slices.DeleteFunc(l.open, func(o *Asked) bool { return o == a })
-}
-
-func outcomeOf(err error, unknown bool) history.Outcome {
-	switch {
-	case err == nil:
-		return history.OK
-	case unknown:
-		return history.Info
-	}
-	return history.Fail
 }
 
 // closeClients closes the clients without leaving the group.
@@ -250,8 +222,6 @@ func (l *groupProgram) replace() {
 	l.start()
 }
 
-func (l *groupProgram) add(e history.Event) { l.g.node.Record(l.h.Now(), e) }
-
 func (l *groupProgram) find(topic string, partition int32) *groupPart {
 	name := client.TopicPartition{Topic: topic, Partition: partition}
 	if i, seen := l.places[name]; seen && i < len(l.parts) && l.parts[i].TopicPartition == name {
@@ -288,13 +258,13 @@ func (l *groupProgram) onPosition(topic string, id client.TopicID, partition int
 	if p == nil {
 		return
 	}
-	if p.id != id && p.id != (client.TopicID{}) {
+	if p.ID != id && p.ID != (client.TopicID{}) {
 		l.replaceTopic(p, id)
 	}
 	if p.seeks == 0 {
 		p.next, p.epoch = offset, -1
 	}
-	if p.id = id; p.first < 0 {
+	if p.ID = id; p.first < 0 {
 		p.first = offset
 		if name := plan.PartitionName(topic, partition); why == history.WhyPolicy && offset > 0 && l.g.cfg.Consumer.AutoOffsetReset == client.ResetLatest && !slices.Contains(l.g.skipped, name) {
 			l.g.skipped = append(l.g.skipped, name)
@@ -312,10 +282,7 @@ func (l *groupProgram) onPosition(topic string, id client.TopicID, partition int
 	if id == (client.TopicID{}) {
 		return // a standalone consumer may seek before it has metadata
 	}
-	l.add(history.Event{
-		Kind: history.Positioned, Session: p.session, Topic: history.TopicID(id), Partition: partition, Offset: offset, Why: why, LeaderEpoch: l.k.ResetEpoch(topic, partition), Committed: l.g.cfg.Consumer.ReadCommitted,
-		Lagging: l.k.ResetByFollower(topic, partition),
-	})
+	l.rec.Add(workload.Positioned(l.k, p.Session, l.g.cfg.Consumer.ReadCommitted, topic, id, partition, offset, why))
 }
 
 // replaceTopic records that a topic was deleted and created again. The member keeps its assignment, which has names and
@@ -323,7 +290,7 @@ func (l *groupProgram) onPosition(topic string, id client.TopicID, partition int
 func (l *groupProgram) replaceTopic(p *groupPart, id client.TopicID) {
 	one := []client.TopicPartition{p.TopicPartition}
 	l.recordAssignment(history.Lost, one)
-	p.id, p.session, p.first, p.committed = id, l.g.node.Cluster.History.NewSession(), -1, -1
+	p.ID, p.Session, p.first, p.committed = id, l.node.Cluster.History.NewSession(), -1, -1
 	l.recordAssignment(history.Assigned, one)
 }
 
@@ -333,10 +300,10 @@ func (l *groupProgram) onRecord(r *client.Record) {
 	if p == nil {
 		return
 	}
-	e := delivered(l.g.node.Cluster, r)
-	e.Session, e.Committed = p.session, l.g.cfg.Consumer.ReadCommitted
-	l.add(e)
-	in := recordOf(l.g.node.Cluster, r, l.h.Now())
+	e := delivered(l.node.Cluster, r)
+	e.Session, e.Committed = p.Session, l.g.cfg.Consumer.ReadCommitted
+	l.rec.Add(e)
+	in := recordOf(l.node.Cluster, r, l.h.Now())
 	l.g.records = xslices.AppendLong(l.g.records, in)
 	if l.poll != nil {
 		l.poll.Records = xslices.AppendLong(l.poll.Records, in)
@@ -345,28 +312,25 @@ func (l *groupProgram) onRecord(r *client.Record) {
 	if l.g.alone {
 		return
 	}
-	done := history.Event{Kind: history.Processed, Group: l.g.number, Session: p.session, Topic: history.TopicID(p.id), Partition: p.Partition, Offset: r.Offset, Record: e.Record}
+	l.node.Process()
+	done := history.Event{Kind: history.Processed, Group: l.g.number, Session: p.Session, Topic: history.TopicID(p.ID), Partition: p.Partition, Offset: r.Offset, Record: e.Record}
 	if l.w != nil && l.poll != nil {
 		l.w.events = append(l.w.events, done)
 		done.Why = history.WhyPolled
 	}
-	l.add(done)
+	l.rec.Add(done)
 }
 
 func (l *groupProgram) onFetchError(topic string, partition int32, offset int64, err error) {
 	p := l.find(topic, partition)
 	switch {
 	case p == nil:
+		p = &groupPart{} // without a session the error is only logged
 	case l.k.PositionErr(topic, partition) != nil: // each poll fails until a seek
 		l.answerPosition()
 		l.awaitRecords()
 	case failsPoll(err):
 		l.failPoll(err)
 	}
-	var corrupt *client.CorruptError
-	if p == nil || !errors.As(err, &corrupt) {
-		l.h.Logf(engine.Info, "consumer %s-%d@%d: %v", topic, partition, offset, err)
-		return
-	}
-	l.add(history.Event{Kind: history.Delivered, Session: p.session, Topic: history.TopicID(p.id), Partition: partition, Offset: offset, Bad: corrupt.Error()})
+	l.rec.FetchError(p.Session, p.ID, topic, partition, offset, err)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"trial/client"
+	"trial/client/workload"
 	"trial/internal/xkerr"
 	"trial/sim/cluster/plan"
 )
@@ -21,7 +22,7 @@ func CommittedOffset(a *Admin, group, topic string, partition int32) *Asked {
 				asked.Offset = offsets[0].Offset
 			}
 			err := xkerr.ErrorForCode(code)
-			l.done(asked, outcomeOf(err, false), err)
+			l.done(asked, workload.OutcomeOf(err, false), err)
 		})
 	})
 	return asked

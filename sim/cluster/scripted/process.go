@@ -21,9 +21,8 @@ type Code interface {
 
 // Process is one incarnation of a machine on which the caller of a Stage runs a service. Its clients end with it.
 type Process struct {
+	incarnation
 	s       *Clients
-	node    *world.ManualClient
-	h       engine.Host
 	start   func(*Process) Code
 	code    Code // nil before Boot and after the end
 	clients []*world.ManualClient
@@ -35,10 +34,7 @@ type Process struct {
 
 // StartMachine adds a machine for a service. start is called for each of its processes.
 func (s *Clients) StartMachine(name string, start func(*Process) Code) error {
-	number := len(s.w.ManualClients)
-	node, err := s.newClient(name, workload.Worker, func() world.ManualProgram {
-		return &Process{s: s, node: s.w.ManualClients[number], start: start}
-	})
+	node, err := s.newClient(name, workload.Worker, func() program { return &Process{s: s, start: start} })
 	if err == nil {
 		node.Service = true
 	}
@@ -58,13 +54,10 @@ func (s *Clients) EndMachines() {
 
 // Boot implements engine.Program.
 func (p *Process) Boot(h engine.Host) {
-	p.h, p.wakeTimer.Fire, p.killTimer.Fire, p.resume = h, func() {}, p.exit, p.continueCode
-	p.node.Started(h)
+	p.wakeTimer.Fire, p.killTimer.Fire, p.resume = func() {}, p.exit, p.continueCode
+	p.boot(h)
 	p.code = p.start(p)
 }
-
-// Accept refuses all connections.
-func (p *Process) Accept(engine.ConnID, engine.ListenerID, string) engine.ConnHandler { return nil }
 
 // Stop gives the code the time to end that KafkaConsumer.close has. Kubernetes gives a pod as much.
 func (p *Process) Stop() {
@@ -116,10 +109,11 @@ func (p *Process) Starts(client func()) {
 	client()
 }
 
-func (p *Process) addClient(role workload.Role, program world.ManualProgram) *world.ManualClient {
-	c := p.node.AddPart(role, program)
+func (p *Process) addClient(role workload.Role, l program) *world.ManualClient {
+	c := p.node.AddPart(role, l)
+	l.base().node = c
 	p.clients = append(p.clients, c)
-	p.node.Call(func() { program.Boot(p.h) })
+	p.node.Call(func() { l.Boot(p.h) })
 	return c
 }
 

@@ -73,14 +73,14 @@ type Producer struct {
 // starts with Kafka's defaults.
 func (s *Clients) Producer(name string, change ...func(*client.ProducerConfig)) (*Producer, error) {
 	p := &Producer{}
-	err := s.startProducer(p, name, workload.Producer, func() world.ManualProgram { return &producerProgram{p: p} }, change)
+	err := s.startProducer(p, name, workload.Producer, func() program { return &producerProgram{p: p} }, change)
 	if err != nil {
 		return nil, err
 	}
 	return p, nil
 }
 
-func (s *Clients) startProducer(p *Producer, name string, role workload.Role, program func() world.ManualProgram, change []func(*client.ProducerConfig)) error {
+func (s *Clients) startProducer(p *Producer, name string, role workload.Role, newProgram func() program, change []func(*client.ProducerConfig)) error {
 	p.cfg = client.DefaultProducerConfig(s.w.Workload.Bootstrap...)
 	p.cfg.ClientID, p.cfg.AllowAutoTopicCreation, p.cfg.Mutant = name, false, s.w.Plan.Mutant
 	for _, f := range change {
@@ -100,7 +100,7 @@ func (s *Clients) startProducer(p *Producer, name string, role workload.Role, pr
 			return err
 		}
 	}
-	h, err := s.newClient(name, role, program)
+	h, err := s.newClient(name, role, newProgram)
 	if err != nil {
 		return err
 	}
@@ -221,10 +221,9 @@ func (p *Producer) done(m *Sent, at clock.Instant, outcome history.Outcome, offs
 
 // producerProgram is one incarnation of a Producer.
 type producerProgram struct {
+	incarnation
 	p          *Producer
-	h          engine.Host
 	c          *workload.RecordedProducer
-	instance   uint32
 	counter    uint64
 	turn       int32
 	unfinished []*Sent   // records without a result, in order; later ones may have a result already
@@ -246,33 +245,27 @@ type waiting struct {
 
 // Boot starts the client.
 func (l *producerProgram) Boot(h engine.Host) {
-	l.h = h
-	l.p.node.Started(h)
+	l.boot(h)
 	if l.start(l.p.cfg); l.c != nil {
 		l.startLoad()
 	}
 }
 
 func (l *producerProgram) start(cfg client.ProducerConfig) {
-	run := l.p.node.Cluster.Workload
-	l.handed, l.instance, l.counter = map[*Sent]bool{}, run.Instance(), 0
-	c, err := workload.NewRecordedProducer(l.h, run.History, producerCallbacks(l.p.node.Cluster, cfg))
+	run := l.node.Cluster.Workload
+	l.handed, l.counter = map[*Sent]bool{}, 0
+	c, err := workload.NewRecordedProducer(l.h, run.History, run.Instance(), producerCallbacks(l.node.Cluster, cfg))
 	if err != nil {
-		l.p.node.Exit(l.h, err)
+		l.node.Exit(l.h, err)
 		return
 	}
 	l.c, l.timer.Fire, l.p.program = c, l.sendWaiting, l
-	if l.p.node.Cluster.Plan.Secured() {
+	if l.node.Cluster.Plan.Secured() {
 		return // a user may lack the permission for the other topics
 	}
 	for _, t := range run.Topics {
 		c.Cluster().Want(t.Name)
 	}
-}
-
-// Accept refuses all connections.
-func (l *producerProgram) Accept(engine.ConnID, engine.ListenerID, string) engine.ConnHandler {
-	return nil
 }
 
 // Stop ends the client after all records have been sent and have a result.
@@ -318,7 +311,7 @@ func (l *producerProgram) sendWaiting() {
 // send hands a record to the client. It returns false if the record must wait for buffer.memory.
 func (l *producerProgram) send(w waiting, t client.Topic) bool {
 	m := w.m
-	shared := l.p.node.Cluster.SharesTopics()
+	shared := l.node.Cluster.SharesTopics()
 	builtIn := m.Partition < 0 && l.p.own && !shared
 	switch {
 	case m.Partition >= 0:
@@ -330,7 +323,7 @@ func (l *producerProgram) send(w waiting, t client.Topic) bool {
 		m.Partition = l.turn % t.Partitions
 		l.turn++
 	}
-	m.Record = history.MakeID(l.instance, l.counter+1)
+	m.Record = history.MakeID(l.c.Instance, l.counter+1)
 	msg := &client.Message{Topic: m.Topic, Partition: m.Partition, Key: m.Key, Headers: m.Headers, TimestampMs: l.h.WallMs() + m.skew.Ms()}
 	e := history.Event{Txn: m.txn}
 	if shared {
@@ -342,7 +335,7 @@ func (l *producerProgram) send(w waiting, t client.Topic) bool {
 		if shared {
 			return
 		}
-		payload := history.WrapPayload(nil, l.p.node.Cluster.Workload.InValue(m.Record), history.TopicID(t.ID), partition, m.Value)
+		payload := history.WrapPayload(nil, l.node.Cluster.Workload.InValue(m.Record), history.TopicID(t.ID), partition, m.Value)
 		if tombstone := m.Key != nil && m.Value == nil; tombstone && !builtIn {
 			msg.Headers = append([]client.Header{{Key: history.Identity, Value: payload}}, m.Headers...)
 		} else {
@@ -392,16 +385,16 @@ func (l *producerProgram) finish() {
 }
 
 func (l *producerProgram) flushed() {
-	if l.p.node.EndsAlone() {
+	if l.node.EndsAlone() {
 		l.c.Close()
 	}
-	l.p.node.Exit(l.h, nil)
+	l.node.Exit(l.h, nil)
 }
 
 // Lost ends the open sends of a killed process. The result is unknown for records that the client
 // had accepted.
 func (l *producerProgram) Lost() {
-	now := l.p.node.Cluster.Now()
+	now := l.node.Cluster.Now()
 	for _, m := range l.unfinished {
 		switch {
 		case m.Done():

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"trial/checks/history"
 	"trial/client"
 	"trial/client/workload"
 	"trial/clock"
@@ -74,7 +75,7 @@ func (s *Clients) startShareConsumer(c *ShareConsumer, name string) (err error) 
 	if err := cmp.Or(s.w.Plan.CheckShareGroups(), s.w.LogIn(name, &c.cfg.Config), c.cfg.Validate()); err != nil {
 		return err
 	}
-	if c.node, err = s.newClient(name, workload.Worker, func() world.ManualProgram { return &shareProgram{c: c} }); err != nil {
+	if c.node, err = s.newClient(name, workload.Worker, func() program { return &shareProgram{c: c} }); err != nil {
 		return err
 	}
 	s.w.Workload.Group(c.cfg.GroupID) // it gets the number that the plan expects
@@ -226,9 +227,9 @@ func (c *ShareConsumer) Commit() *Asked {
 	a, l := &Asked{What: "acknowledgements of " + c.Name(), Offset: -1}, c.program()
 	switch {
 	case !c.cfg.ManualPoll:
-		a.end(c.s.w.Now(), outcomeOf(ErrNoPolls, false), ErrNoPolls)
+		a.end(c.s.w.Now(), history.Fail, ErrNoPolls)
 	case l == nil || !c.node.Call(func() { l.commitFor(a) }):
-		a.end(c.s.w.Now(), outcomeOf(ErrDown, false), ErrDown)
+		a.end(c.s.w.Now(), history.Fail, ErrDown)
 	default:
 		l.open = append(l.open, a)
 	}

@@ -12,13 +12,12 @@ import (
 
 // shareProgram is one incarnation of a ShareConsumer.
 type shareProgram struct {
+	incarnation
 	c     *ShareConsumer
-	h     engine.Host
 	k     *client.ShareConsumer // nil after its end
 	first int                   // index of its first record in ShareConsumer.records
 
 	polls []*SharePolled // calls of the caller without a result
-	open  []*Asked
 
 	todo      []ShareRecord // without ManualPoll: the records of the last poll that were not handled yet
 	workTimer engine.Timer
@@ -28,8 +27,8 @@ type shareProgram struct {
 // Boot starts the client.
 func (l *shareProgram) Boot(h engine.Host) {
 	c := l.c
-	l.h, l.first, l.workTimer.Fire = h, len(c.records), l.handle
-	c.node.Started(h)
+	l.first, l.workTimer.Fire = len(c.records), l.handle
+	l.boot(h)
 	k, err := client.NewShareConsumer(h, shareCallbacks(c.node.Cluster, c.cfg.ShareConfig, l.onError))
 	if err != nil {
 		c.node.Exit(h, err)
@@ -39,11 +38,6 @@ func (l *shareProgram) Boot(h engine.Host) {
 	if l.k, c.err, c.ids = k, nil, append(c.ids, id); !c.cfg.ManualPoll {
 		l.poll()
 	}
-}
-
-// Accept refuses all connections.
-func (l *shareProgram) Accept(engine.ConnID, engine.ListenerID, string) engine.ConnHandler {
-	return nil
 }
 
 // Stop finishes the records in progress, leaves the group and ends the process.
@@ -56,7 +50,7 @@ func (l *shareProgram) Stop() {
 }
 
 func (l *shareProgram) close() {
-	exit := func() { l.c.node.Exit(l.h, nil) }
+	exit := func() { l.node.Exit(l.h, nil) }
 	if l.k == nil {
 		exit()
 		return
@@ -68,13 +62,11 @@ func (l *shareProgram) close() {
 
 // Lost ends the open operations of a process that has no client any more.
 func (l *shareProgram) Lost() {
-	for _, a := range l.open {
-		a.end(l.c.s.w.Now(), outcomeOf(ErrCrashed, true), ErrCrashed)
-	}
+	l.endOpen(ErrCrashed)
 	for _, p := range l.polls {
 		p.Done = true
 	}
-	l.k, l.open, l.polls, l.todo = nil, nil, nil, nil
+	l.k, l.polls, l.todo = nil, nil, nil
 }
 
 func (l *shareProgram) onError(err error, fatal bool) {
@@ -92,7 +84,7 @@ func (l *shareProgram) onError(err error, fatal bool) {
 // received keeps the records of a poll.
 func (l *shareProgram) received(held []*client.ShareRecord) (records []ShareRecord) {
 	for _, r := range held {
-		records = append(records, ShareRecord{recordOf(l.c.node.Cluster, &r.Record, l.c.s.w.Now()), r.DeliveryCount, r})
+		records = append(records, ShareRecord{recordOf(l.node.Cluster, &r.Record, l.c.s.w.Now()), r.DeliveryCount, r})
 	}
 	l.c.records = append(l.c.records, records...)
 	return records
@@ -124,8 +116,7 @@ func (l *shareProgram) commitFor(a *Asked) {
 			err = results[i].Err
 		}
 		// Only this error shows that the leader has refused them. Another partition may have succeeded.
-		a.end(l.c.s.w.Now(), outcomeOf(err, len(results) > 1 || !errors.Is(err, xkerr.InvalidRecordState)), err)
-		l.open = slices.DeleteFunc(l.open, func(o *Asked) bool { return o == a })
+		l.end(a, err, len(results) > 1 || !errors.Is(err, xkerr.InvalidRecordState))
 	})
 }
 
@@ -139,7 +130,7 @@ func (l *shareProgram) poll() {
 		return
 	}
 	if err := l.k.Poll(workPoll, l.onPolled); err != nil {
-		l.c.node.Exit(l.h, err)
+		l.node.Exit(l.h, err)
 	}
 }
 

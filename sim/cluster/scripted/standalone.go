@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"trial/client"
+	"trial/client/workload"
 	"trial/internal/xslices"
 )
 
@@ -42,7 +43,7 @@ func Assign(g *GroupConsumer, parts []client.TopicPartition) {
 	added := xslices.Filter(xslices.Distinct(parts), func(p client.TopicPartition) bool { return !slices.Contains(before, p) })
 	l.parts = slices.DeleteFunc(l.parts, func(p groupPart) bool { return slices.Contains(removed, p.TopicPartition) })
 	for _, p := range added {
-		l.addPart(p, client.TopicID{})
+		l.addPart(workload.Owned{TopicPartition: p, Session: g.node.Cluster.History.NewSession()})
 	}
 	g.cfg.Topics = xslices.Distinct(xslices.Map(parts, func(p client.TopicPartition) string { return p.Topic }))
 	l.call(func() {

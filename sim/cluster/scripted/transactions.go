@@ -4,10 +4,10 @@ import (
 	"errors"
 	"slices"
 
+	"trial/checks/history"
 	"trial/client"
 	"trial/client/workload"
 	"trial/clock"
-	"trial/sim/cluster/world"
 )
 
 // Errors of a TransactionalProducer for calls that are not allowed in its state.
@@ -52,8 +52,8 @@ func (s *Clients) TransactionalProducer(name, transactionalID string, change ...
 func (s *Clients) startTransactional(t *TransactionalProducer, name, transactionalID string, change []func(*client.ProducerConfig)) error {
 	t.s, t.committed = s, map[int64]clock.Instant{}
 	set := func(c *client.ProducerConfig) { c.TransactionalID = transactionalID }
-	program := func() world.ManualProgram { return &txnProgram{producerProgram: producerProgram{p: &t.p}, t: t} }
-	if err := s.startProducer(&t.p, name, workload.Transactor, program, slices.Concat([]func(*client.ProducerConfig){set}, change)); err != nil {
+	newProgram := func() program { return &txnProgram{producerProgram: producerProgram{p: &t.p}, t: t} }
+	if err := s.startProducer(&t.p, name, workload.Transactor, newProgram, slices.Concat([]func(*client.ProducerConfig){set}, change)); err != nil {
 		return err
 	}
 	check := clock.Ms(s.w.Plan.SettingOr("transaction.abort.timed.out.transaction.cleanup.interval.ms", 10_000))
@@ -107,7 +107,7 @@ func SendInTransaction(t *TransactionalProducer, topic string, partition int32, 
 	m := t.p.newRecord(topic, partition, key, value, headers, skew)
 	x.records = append(x.records, m)
 	if x.by == nil || x.by != t.program() || !t.p.node.Call(func() { x.by.sendIn(x, m) }) {
-		t.p.done(m, t.s.w.Now(), outcomeOf(ErrDown, false), -1, ErrDown)
+		t.p.done(m, t.s.w.Now(), history.Fail, -1, ErrDown)
 		x.fail(ErrDown)
 		return m, nil
 	}
@@ -141,7 +141,7 @@ func (t *TransactionalProducer) End(commit bool) (*Asked, error) {
 	if x := t.txn; x != nil && x.timedOut && x.commits == commit {
 		x.closed, x.timedOut, x.by.broken = false, false, nil
 	}
-	a, err := t.ask(what, func(l *txnProgram, x *transaction, a *Asked) { l.end(x, commit, a) })
+	a, err := t.ask(what, func(l *txnProgram, x *transaction, a *Asked) { l.endTransaction(x, commit, a) })
 	if err == nil {
 		t.txn.ending, t.txn.commits = a, commit
 	}
@@ -172,10 +172,10 @@ func (t *TransactionalProducer) ask(what string, do func(*txnProgram, *transacti
 	if x.by == nil || x.by != t.program() || !t.p.node.Call(func() { do(x.by, x, a) }) {
 		x.fail(ErrDown)
 		x.closed = true // the next incarnation ends it
-		a.end(t.s.w.Now(), outcomeOf(x.err, false), x.err)
+		a.end(t.s.w.Now(), workload.OutcomeOf(x.err, false), x.err)
 		return a, nil
 	}
-	x.by.asked = append(x.by.asked, a)
+	x.by.open = append(x.by.open, a)
 	return a, nil
 }
 

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"trial/checks/history"
 	"trial/client"
+	"trial/client/workload"
 	"trial/engine"
 )
 
@@ -25,7 +25,6 @@ type txnProgram struct {
 
 	steps   []step // calls of the caller that wait, in order
 	running bool   // the first step is in progress
-	asked   []*Asked
 	endSent *Asked // the commit or abort that was sent
 
 	stepTimer, endTimer, exitTimer engine.Timer
@@ -36,8 +35,7 @@ type step func(next func())
 
 // Boot starts the client.
 func (l *txnProgram) Boot(h engine.Host) {
-	l.h = h
-	l.p.node.Started(h)
+	l.boot(h)
 	l.stepTimer.Fire, l.exitTimer.Fire = l.run, l.exit
 	l.create()
 	l.startLoad()
@@ -52,8 +50,8 @@ type calls struct {
 
 // takeCalls removes the calls so far, so that they can be ended without the later ones.
 func (l *txnProgram) takeCalls() calls {
-	c := calls{l.unfinished, l.asked, l.t.txn}
-	l.unfinished, l.asked = nil, nil
+	c := calls{l.unfinished, l.open, l.t.txn}
+	l.unfinished, l.open = nil, nil
 	return c
 }
 
@@ -62,7 +60,7 @@ func (l *txnProgram) restart(old calls) {
 	if l.c != nil {
 		l.c.Abandon()
 	}
-	l.forget(old)
+	l.abandon(old)
 	if !l.closes {
 		l.create()
 	}
@@ -87,10 +85,6 @@ func (l *txnProgram) initialize() {
 		switch {
 		case l.c != c:
 		case r.Outcome == history.OK:
-			id, epoch := c.ProducerID()
-			l.add(history.Event{
-				Kind: history.TxnReady, Key: history.HashKey([]byte(l.p.cfg.TransactionalID)), Record: history.MakeID(l.instance, 0), Offset: id, Generation: int32(epoch),
-			})
 			l.ready = true
 			l.run()
 		case errors.Is(r.Err, kerr.RequestTimedOut):
@@ -101,8 +95,6 @@ func (l *txnProgram) initialize() {
 		}
 	})
 }
-
-func (l *txnProgram) add(e history.Event) { l.p.node.Record(l.h.Now(), e) }
 
 // breakWith notes the error after which only another producer can continue, such as ProducerFenced.
 func (l *txnProgram) breakWith(err error) {
@@ -136,14 +128,11 @@ func (l *txnProgram) begin(x *transaction) {
 		defer next()
 		err := l.broken
 		if err == nil {
-			err = l.c.BeginTransaction()
+			x.number, err = l.c.BeginTransaction()
 		}
 		if err != nil {
 			x.fail(err)
-			return
 		}
-		x.number = l.p.node.Cluster.History.NewTxn()
-		l.add(history.Event{Kind: history.TxnBegun, Txn: x.number, Record: history.MakeID(l.instance, 0)})
 	})
 }
 
@@ -169,27 +158,20 @@ func (l *txnProgram) sendOffsets(x *transaction, g *GroupConsumer, state polledS
 		if state.as == nil && !g.cfg.ManualPoll {
 			x.fail(ErrDown)
 		}
-		moved := slices.DeleteFunc(slices.Clone(state.positions), func(p position) bool { return !p.moved })
+		var moved []workload.Position
+		for _, p := range state.positions {
+			if p.Why = history.WhyApart; p.moved {
+				moved = append(moved, p.Position)
+			}
+		}
 		if x.err != nil || len(moved) == 0 {
-			l.finish(a, x.refusal(), false)
+			l.end(a, x.refusal(), false)
 			next()
 			return
 		}
-		var offsets []client.GroupOffset
-		var ops []int64
-		for _, p := range moved {
-			op := l.p.node.Cluster.History.NewOp()
-			offsets, ops = append(offsets, p.GroupOffset), append(ops, op)
-			g.node.Record(l.h.Now(), history.Event{
-				Kind: history.TxnOffsets, Op: op, Txn: x.number, Group: g.number, Generation: state.as.Generation, Session: p.session,
-				Topic: history.TopicID(p.id), Partition: p.Partition, Offset: p.Offset, Why: history.WhyApart,
-			})
-		}
 		c := l.c
-		c.SendOffsets(offsets, *state.as, func(r client.TxnResult) {
-			for _, op := range ops {
-				g.node.Record(l.h.Now(), history.Event{Kind: history.TxnOffsetsDone, Op: op, Outcome: r.Outcome, Err: client.Code(r.Err)})
-			}
+		e := history.Event{Txn: x.number, Client: int32(g.node.ID), Group: g.number, Generation: state.as.Generation}
+		c.SendOffsets(moved, *state.as, e, func(r client.TxnResult) {
 			if l.c != c {
 				return
 			}
@@ -200,14 +182,14 @@ func (l *txnProgram) sendOffsets(x *transaction, g *GroupConsumer, state polledS
 					l.breakWith(err)
 				}
 			}
-			l.finish(a, err, r.Outcome == history.Info)
+			l.end(a, err, r.Outcome == history.Info)
 			next()
 		})
 	})
 }
 
-// end commits or aborts a transaction after all its records were passed to the client.
-func (l *txnProgram) end(x *transaction, commit bool, a *Asked) {
+// endTransaction commits or aborts a transaction after all its records were passed to the client.
+func (l *txnProgram) endTransaction(x *transaction, commit bool, a *Asked) {
 	l.do(func(next func()) { l.sendEnd(x, commit, a, next) })
 }
 
@@ -225,22 +207,19 @@ func (l *txnProgram) sendEnd(x *transaction, commit bool, a *Asked, next func())
 	switch {
 	case x.number == 0 || x.closed: // it was never begun, or a new producer has ended it
 		x.closed = true
-		l.finish(a, x.err, false)
+		l.end(a, x.err, false)
 		return
 	case l.broken != nil:
 		x.closed = true
-		l.finish(a, because(client.ErrFenced, l.broken), false)
+		l.end(a, because(client.ErrFenced, l.broken), false)
 		return
 	case commit && x.err != nil:
-		l.finish(a, fmt.Errorf("%w: %w", client.ErrMustAbort, x.err), false)
+		l.end(a, fmt.Errorf("%w: %w", client.ErrMustAbort, x.err), false)
 		return
 	}
-	op := l.p.node.Cluster.History.NewOp()
-	l.add(history.Event{Kind: history.TxnEndInvoked, Op: op, Txn: x.number, Commit: commit})
 	c := l.c
 	l.endSent = a
-	c.EndTransaction(commit, func(r client.TxnResult) {
-		l.add(history.Event{Kind: history.TxnEndDone, Op: op, Txn: x.number, Commit: commit, Outcome: r.Outcome, Err: client.Code(r.Err)})
+	c.EndTransaction(x.number, commit, func(r client.TxnResult) {
 		if l.c != c {
 			return
 		}
@@ -259,7 +238,7 @@ func (l *txnProgram) sendEnd(x *transaction, commit bool, a *Asked, next func())
 		if r.MustAbort {
 			x.fail(err)
 		}
-		l.finish(a, err, r.Outcome == history.Info)
+		l.end(a, err, r.Outcome == history.Info)
 		next()
 	})
 }
@@ -305,12 +284,6 @@ func (x *transaction) cause() error {
 	return nil
 }
 
-// finish ends a call of the caller.
-func (l *txnProgram) finish(a *Asked, err error, unknown bool) {
-	a.end(l.t.s.w.Now(), outcomeOf(err, unknown), err)
-	l.asked = slices.DeleteFunc(l.asked, func(o *Asked) bool { return o == a })
-}
-
 // Stop aborts the open transaction and ends the process, as KafkaProducer.close does.
 func (l *txnProgram) Stop() {
 	l.closes = true
@@ -321,31 +294,31 @@ func (l *txnProgram) Stop() {
 		return
 	}
 	a := &Asked{What: "abort at the end"}
-	l.asked = append(l.asked, a)
-	l.end(x, false, a)
+	l.open = append(l.open, a)
+	l.endTransaction(x, false, a)
 	l.do(func(func()) { l.exit() })
 }
 
 func (l *txnProgram) exit() {
-	if l.p.node.EndsAlone() && l.c != nil {
+	if l.node.EndsAlone() && l.c != nil {
 		l.c.Abandon()
 		l.c, l.steps = nil, nil
 	}
-	l.p.node.Exit(l.h, nil)
+	l.node.Exit(l.h, nil)
 }
 
 // Lost ends the calls without a result after the process was killed.
-func (l *txnProgram) Lost() { l.forget(l.takeCalls()) }
+func (l *txnProgram) Lost() { l.abandon(l.takeCalls()) }
 
-// forget ends calls whose process or producer has ended. Only a commit that was sent may have succeeded. The next
+// abandon ends calls whose process or producer has ended. Only a commit that was sent may have succeeded. The next
 // producer ends the transaction.
-func (l *txnProgram) forget(old calls) {
+func (l *txnProgram) abandon(old calls) {
 	later := l.unfinished
 	l.unfinished = old.records
 	l.producerProgram.Lost()
 	l.unfinished, l.waiting = later, nil
 	for _, a := range old.asked {
-		a.end(l.t.s.w.Now(), outcomeOf(ErrCrashed, a == l.endSent), ErrCrashed)
+		a.end(l.t.s.w.Now(), workload.OutcomeOf(ErrCrashed, a == l.endSent), ErrCrashed)
 	}
 	l.endSent = nil
 	if x := old.txn; x != nil && x.by == l {

@@ -3,9 +3,7 @@ package world
 import (
 	"cmp"
 
-	"trial/checks/history"
 	"trial/client/workload"
-	"trial/clock"
 	"trial/engine"
 	"trial/sim"
 	"trial/sim/cluster/plan"
@@ -107,14 +105,8 @@ func (h *ManualClient) Call(f func()) bool {
 	return h.Cluster.Call(h.ID, func(engine.Host) { f() })
 }
 
-// Record adds an event of the client to the history. at is the time of the client's clock.
-func (h *ManualClient) Record(at clock.Instant, e history.Event) {
-	e.At, e.Client = at, int32(h.ID)
-	h.Cluster.History.Add(e)
-	if e.Kind == history.Processed {
-		cmp.Or(h.whole, h).Processed++
-	}
-}
+// Process counts a record that a group member has given to its application.
+func (h *ManualClient) Process() { cmp.Or(h.whole, h).Processed++ }
 
 // EndsAlone reports whether the caller has closed a client whose process continues. Such a client must close its connections.
 func (h *ManualClient) EndsAlone() bool { return h.Closed && h.whole != nil }

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/checks/history"
 	"trial/client"
+	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
@@ -75,14 +75,9 @@ func (o *Operator) request(why string, then func(ok bool)) func(client.AdminRepl
 
 // recorded adds an admin request of a node to the history. The returned function adds its result and calls then.
 func (w *Cluster) recorded(h engine.Host, why string, then func(ok bool)) func(client.AdminReply) {
-	op := w.History.NewOp()
-	add := func(e history.Event) {
-		e.At, e.Client, e.Op, e.Why = h.Now(), int32(h.Node()), op, why
-		w.History.Add(e)
-	}
-	add(history.Event{Kind: history.AdminInvoked})
+	record := workload.Recorder{Host: h, Log: w.History}.AdminRequest(why)
 	return func(r client.AdminReply) {
-		add(history.Event{Kind: history.AdminDone, Outcome: r.Outcome, Err: r.Code})
+		record(r)
 		then(r.Err == nil)
 	}
 }
