@@ -91,8 +91,8 @@ type Injector struct {
 	quiet      bool // no fault begins any more
 	ends       []func()
 	triggers   []*triggerWait // of faults with a trigger
-	fileWaits  []*fileWait    // of faults that begin with an operation on a file
-	timerWaits []*timerWait   // of faults that begin with a timer
+	fileWaits  []*wait        // of faults that begin with an operation on a file
+	timerWaits []*wait        // of faults that begin with a timer
 
 	requestWaits []*requestWait // of faults that begin or end with a moment of a client
 }
@@ -185,10 +185,10 @@ func (in *Injector) End() {
 		a.skip()
 	}
 	for _, a := range in.fileWaits {
-		a.skip()
+		a.skip("no such operation occurred")
 	}
 	for _, a := range in.timerWaits {
-		a.skip()
+		a.skip("no such timer was due")
 	}
 	for _, a := range in.requestWaits {
 		if !a.ends {

@@ -25,20 +25,6 @@ type TimerWorld interface {
 	OnTimer(node, class string, due func(late bool) clock.Duration, fired func()) (stop func())
 }
 
-// timerWait is the state of a fault that waits for a timer.
-type timerWait struct {
-	in   *Injector
-	w    TimerWorld
-	f    Fault
-	node string // the node that the fault affects
-	stop func()
-
-	until     clock.Instant // the end of a fault that has begun
-	over      bool
-	notBefore clock.Instant // the budget is not asked again before
-	why       string        // why the budget did not allow the fault at the latest timer
-}
-
 // awaitTimer injects a fault into each of its nodes when the next timer of its class is due. The process need not run
 // yet.
 func (in *Injector) awaitTimer(f Fault, nodes []string) {
@@ -48,7 +34,7 @@ func (in *Injector) awaitTimer(f Fault, nodes []string) {
 			in.skip(f, []string{n}, "this simulation does not report timers")
 			continue
 		}
-		a, of := &timerWait{in: in, w: w, f: f, node: n}, n
+		a, of := &wait{in: in, f: f, node: n}, n
 		if f.Timer.Of.Node != "" {
 			owners, found := in.group([]Target{f.Timer.Of}, nil)
 			if !found {
@@ -59,10 +45,11 @@ func (in *Injector) awaitTimer(f Fault, nodes []string) {
 		}
 		fired := func() {
 			if f.Timer.When == After {
-				a.begin()
+				a.beginAtTimer(w.Now())
 			}
 		}
-		if a.stop = w.OnTimer(of, f.Timer.Class, a.due, fired); a.stop == nil {
+		due := func(late bool) clock.Duration { return a.due(w.Now(), late) }
+		if a.stop = w.OnTimer(of, f.Timer.Class, due, fired); a.stop == nil {
 			in.skip(f, []string{n}, "this simulation has no timers of class "+f.Timer.Class)
 			continue
 		}
@@ -71,62 +58,19 @@ func (in *Injector) awaitTimer(f Fault, nodes []string) {
 }
 
 // due is called for each timer of the class.
-func (a *timerWait) due(late bool) clock.Duration {
+func (a *wait) due(now clock.Instant, late bool) clock.Duration {
 	switch {
 	case a.f.Timer.When == After:
 	case a.f.Action != LateTimer:
-		a.begin()
-	case !late && !a.over && (a.until != 0 || a.begin()):
-		return max(0, min(a.f.By, a.until.Sub(a.w.Now())))
+		a.beginAtTimer(now)
+	case !late && !a.ended && (a.begun || a.beginAtTimer(now)):
+		return max(0, min(a.f.By, a.until.Sub(now)))
 	}
 	return 0
 }
 
-// begin injects the fault, if that is allowed now.
-func (a *timerWait) begin() bool {
-	in, n, now := a.in, a.node, a.w.Now()
-	if a.until != 0 || a.over || in.quiet || now < a.notBefore || !in.world.Up(n) {
-		return false
-	}
-	if in.budget != nil {
-		if ok, why := in.budget.Allow(a.f.Action, n); !ok {
-			a.why, a.notBefore = why, now.Add(budgetPause)
-			return false
-		}
-	}
-	f := a.f
-	f.At, a.until = now, now.Add(f.For)
-	in.injected++
-	in.log(f, []string{n}, "", false)
-	restart := func() {}
-	switch f.Action {
-	case Kill:
-		in.world.Kill(n)
-		restart = in.restart(f, n)
-	case Power:
-		in.world.PowerFail(n)
-		restart = in.restart(f, n)
-	}
-	in.until(f, []string{n}, func() {
-		a.over = true
-		a.stop()
-		restart()
-	})
-	return true
-}
-
-// skip ends the wait of a fault that has not begun.
-func (a *timerWait) skip() {
-	if a.until != 0 || a.over {
-		return
-	}
-	a.over = true
-	a.stop()
-	why := "no such timer was due"
-	if a.why != "" {
-		why = refusal(a.in.budget, a.why)
-	}
-	a.in.skip(a.f, []string{a.node}, why)
+func (a *wait) beginAtTimer(now clock.Instant) bool {
+	return a.begin(a.f, now, a.f.Action == Kill || a.f.Action == Power)
 }
 
 // moment returns the timer of a fault as text, such as "before election timer".

@@ -169,8 +169,8 @@ func (a *triggerWait) skip() {
 // on a file. Other triggers are events that a parked cluster has, too.
 func (in *Injector) AwaitsInternals(since clock.Instant) bool {
 	isInternal := func(s Step) bool { return s.Event.What == TimerFiring || s.Event.What == Message }
-	return !in.stopped && (slices.ContainsFunc(in.fileWaits, func(a *fileWait) bool { return a.f.At >= since && !a.begun && !a.ended }) ||
-		slices.ContainsFunc(in.timerWaits, func(a *timerWait) bool { return a.f.At >= since && a.until == 0 && !a.over }) ||
+	isOpen := func(a *wait) bool { return a.f.At >= since && a.isWaiting() }
+	return !in.stopped && (slices.ContainsFunc(in.fileWaits, isOpen) || slices.ContainsFunc(in.timerWaits, isOpen) ||
 		slices.ContainsFunc(in.triggers, func(a *triggerWait) bool {
 			return a.f.At >= since && !a.done && slices.ContainsFunc(a.f.Steps, isInternal)
 		}))
