@@ -23,10 +23,11 @@ func Check(n *Net, d *Disk) error {
 func check(line string, fs []Field) error {
 	for _, f := range fs {
 		v, text := int64(0), func(n int64) string { return strconv.FormatInt(n, 10) }
-		if f.Span != nil {
-			v, text = int64(*f.Span), func(n int64) string { return clock.Duration(n).String() }
-		} else {
-			v = *f.Num
+		switch value := f.Value.(type) {
+		case *clock.Duration:
+			v, text = int64(*value), func(n int64) string { return clock.Duration(n).String() }
+		case *int64:
+			v = *value
 		}
 		if v >= f.least && v < f.below {
 			continue

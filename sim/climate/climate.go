@@ -1,9 +1,10 @@
 // Package climate (internal) describes the normal speed of links and disks in a run:
 // latencies, bandwidth and timeouts without faults. The plans of every system contain
 // such a timing profile and print it field by field. The package converts it for
-// net/simnet and disk/simdisk.
+// net/simnet and disk/simdisk. It also has the syntax that all plans share: seeds, key=value pairs, and the
+// lines around them.
 //
-// Not here: the parser of plans, and the effect of faults.
+// Not here: the keys of a plan, and the effect of faults.
 package climate
 
 import (
@@ -29,35 +30,25 @@ type Disk struct {
 	BytesPerMs      int64
 }
 
-// Field is one name=value pair of a profile in the text of a plan. It points to its
-// value, a duration (Span) or a number (Num).
-type Field struct {
-	Name string
-	Span *clock.Duration
-	Num  *int64
-
-	least, below int64 // the range of valid values
-}
-
 // Fields returns the fields of n in the order in which plans print them.
 func (n *Net) Fields() []Field {
 	return []Field{
-		{Name: "latency", Span: &n.Latency, below: int64(maxWait)},
-		{Name: "jitter", Span: &n.Jitter, below: int64(maxRandom)},
-		{Name: "tail.one.in", Num: &n.TailOneIn, below: maxNumber},
-		{Name: "tail", Span: &n.Tail, below: int64(maxRandom)},
-		{Name: "bytes.per.ms", Num: &n.BytesPerMs, least: 1, below: maxNumber},
-		{Name: "tcp.timeout", Span: &n.TCPTimeout, least: 1, below: int64(maxWait)},
+		{Name: "latency", Value: &n.Latency, below: int64(maxWait)},
+		{Name: "jitter", Value: &n.Jitter, below: int64(maxRandom)},
+		{Name: "tail.one.in", Value: &n.TailOneIn, below: maxNumber},
+		{Name: "tail", Value: &n.Tail, below: int64(maxRandom)},
+		{Name: "bytes.per.ms", Value: &n.BytesPerMs, least: 1, below: maxNumber},
+		{Name: "tcp.timeout", Value: &n.TCPTimeout, least: 1, below: int64(maxWait)},
 	}
 }
 
 // Fields returns the fields of d in the order in which plans print them.
 func (d *Disk) Fields() []Field {
 	return []Field{
-		{Name: "latency", Span: &d.Latency, below: int64(maxWait)},
-		{Name: "jitter", Span: &d.Jitter, below: int64(maxRandom)},
-		{Name: "sync", Span: &d.Sync, below: int64(maxRandom)},
-		{Name: "bytes.per.ms", Num: &d.BytesPerMs, least: 1, below: maxNumber},
+		{Name: "latency", Value: &d.Latency, below: int64(maxWait)},
+		{Name: "jitter", Value: &d.Jitter, below: int64(maxRandom)},
+		{Name: "sync", Value: &d.Sync, below: int64(maxRandom)},
+		{Name: "bytes.per.ms", Value: &d.BytesPerMs, least: 1, below: maxNumber},
 	}
 }
 

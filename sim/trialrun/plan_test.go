@@ -99,7 +99,7 @@ func TestWrongPlansSayWhatIsWrongAndWhere(t *testing.T) {
 		head + "knob size=7\n":               "line 3: knob: knob size=7: it must be 8 to 4096",
 		head + "knob shape=7\n":              "known are size",
 		head + "net latency\n":               "not of the form key=value",
-		head + "net speed=1s\n":              "speed: unknown key; known are latency",
+		head + "net speed=1s\n":              `unknown key "speed"; known are latency`,
 		head + "net bytes.per.ms=0\n":        "net: bytes.per.ms=0; it must be above 0",
 		head + "disk sync=5s\n":              "disk: sync=5s; it must be at least 0s and below 4s",
 		head + "faults now\n":                "write each fault on a line of its own",

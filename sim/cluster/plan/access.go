@@ -10,6 +10,7 @@ import (
 	"trial/client"
 	"trial/engine/kafka/setup"
 	"trial/internal/xslices"
+	"trial/sim/climate"
 )
 
 // User is a user of the cluster. Its line in a plan is: user alice password=secret mechanism=SCRAM-SHA-512
@@ -171,7 +172,7 @@ func (p *Plan) parseUser(words []string) (err error) {
 		return errors.New("it needs a name, as in: user alice password=secret")
 	}
 	var u User
-	if err := parseFields(words[1:], []field{{"password", &u.Password}, {"mechanism", &u.Mechanism}}); err != nil {
+	if err := climate.ParseFields(words[1:], []climate.Field{{Name: "password", Value: &u.Password}, {Name: "mechanism", Value: &u.Mechanism}}); err != nil {
 		return err
 	}
 	if u.Name, err = decodeName(words[0]); err != nil {

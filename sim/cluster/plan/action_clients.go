@@ -8,6 +8,7 @@ import (
 
 	"trial/client"
 	"trial/clock"
+	"trial/sim/climate"
 )
 
 // Load is what a producer sends by itself.
@@ -39,7 +40,7 @@ func (a *Action) SetLoad(l *Load) error {
 		}
 	}
 	if v := a.Value("wait", ""); v != "" {
-		if err := (field{"wait", &l.Wait}).set(v); err != nil {
+		if err := climate.Set(&l.Wait, v); err != nil {
 			return fmt.Errorf("wait: %w", err)
 		}
 	}
@@ -48,7 +49,7 @@ func (a *Action) SetLoad(l *Load) error {
 		to  *int
 	}{{"records", &l.Records}, {"transaction.records", &l.PerTxn}} {
 		if v := a.Value(s.key, ""); v != "" {
-			if err := setInt(v, 32, func(n int64) { *s.to = int(n) }); err != nil || *s.to < 1 {
+			if err := climate.Set(s.to, v); err != nil || *s.to < 1 {
 				return fmt.Errorf("%s=%s: it must be a number from 1", s.key, v)
 			}
 		}

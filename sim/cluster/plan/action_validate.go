@@ -14,6 +14,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/faults"
 	"trial/internal/xslices"
+	"trial/sim/climate"
 )
 
 // Cast has the topics and clients that exist at an instant of a plan, as far as its actions determine them.
@@ -162,9 +163,9 @@ func (a *Action) Topic() (t Topic, err error) {
 	for _, s := range a.With {
 		switch s.Key {
 		case "partitions":
-			err = errors.Join(err, setInt(s.Value, 32, func(n int64) { t.Partitions = int32(n) }))
+			err = errors.Join(err, climate.Set(&t.Partitions, s.Value))
 		case "replicas":
-			err = errors.Join(err, setInt(s.Value, 32, func(n int64) { t.Replicas = int32(n) }))
+			err = errors.Join(err, climate.Set(&t.Replicas, s.Value))
 		default:
 			t.Configs = SetConfig(t.Configs, s.Key, s.Value)
 		}
@@ -319,12 +320,12 @@ func (a *Action) Send() (s Sending, err error) {
 	}
 	s.Value = []byte(a.Value("value", ""))
 	if v := a.Value("partition", ""); v != "" {
-		if err := setInt(v, 32, func(n int64) { s.Partition = int32(n) }); err != nil || s.Partition < 0 {
+		if err := climate.Set(&s.Partition, v); err != nil || s.Partition < 0 {
 			return s, fmt.Errorf("partition=%s: it must be a number from 0", v)
 		}
 	}
 	if v := a.Value("count", ""); v != "" {
-		if err := setInt(v, 32, func(n int64) { s.Count = int(n) }); err != nil || s.Count < 1 || s.Count > 10_000 {
+		if err := climate.Set(&s.Count, v); err != nil || s.Count < 1 || s.Count > 10_000 {
 			return s, fmt.Errorf("count=%s: it must be a number from 1 to 10000", v)
 		}
 	}

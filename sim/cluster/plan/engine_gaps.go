@@ -9,6 +9,7 @@ import (
 	"trial/faults"
 	"trial/faults/catalog"
 	"trial/internal/xslices"
+	"trial/sim/climate"
 	"trial/sim/cluster/where"
 )
 
@@ -67,7 +68,7 @@ func (p *Plan) gaps() (list []gap) {
 	add(e.MaxBrokers > 0 && int32(len(p.Hosts())) > e.MaxBrokers, fmt.Sprint("brokers ", p.Brokers), fmt.Sprint("the engine has at most ", e.MaxBrokers), nil)
 	add(p.Mutant != "", "mutant "+p.Mutant, "mutants are bugs in Trial's own engine", nil)
 	add(p.Audited() || p.Secured(), "user, acl, quota", "only Trial's own engine runs with users, ACLs and quotas", nil)
-	add(p.Start != Start{}, "start "+printFields(p.Start.fields()), "only Trial's own engine starts with prepared logs", func() { p.Start = Start{} })
+	add(p.Start != Start{}, "start "+climate.PrintFields(p.Start.fields()), "only Trial's own engine starts with prepared logs", func() { p.Start = Start{} })
 	add(p.KRaft > 0 && (e.Metadata != FromKRaft || !e.Since(3, 9)), "kraft 1", "voters in the log need KRaft of Kafka 3.9", func() { p.KRaft = 0 })
 	for _, n := range p.Nodes {
 		add(n.Volumes > 1 && e.Metadata == FromKRaft && !e.Since(3, 7), "node "+n.String(), "with KRaft, several volumes need Kafka 3.7", nil)

@@ -10,6 +10,7 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/xslices"
+	"trial/sim/climate"
 )
 
 // Node describes a node that differs from the default. By default the nodes are brokers, and the
@@ -210,7 +211,7 @@ func (p *Plan) parseNode(words []string) error {
 	}
 	var n Node
 	id, ok := strings.CutPrefix(words[0], "n")
-	if !ok || setInt(id, 32, func(v int64) { n.ID = int32(v) }) != nil {
+	if !ok || climate.Set(&n.ID, id) != nil {
 		return fmt.Errorf("%q is not a node; the nodes are n1, n2 and so on", words[0])
 	}
 	for _, w := range words[1:] {
@@ -229,14 +230,14 @@ func (p *Plan) parseNode(words []string) error {
 		case "zone":
 			n.Zone = v
 		case "volumes":
-			if err := setInt(v, 32, func(x int64) { n.Volumes = int32(x) }); err != nil {
+			if err := climate.Set(&n.Volumes, v); err != nil {
 				return fmt.Errorf("%s: %w", k, err)
 			}
 		case "storage":
 			n.Storage = strings.Split(v, ",")
 		case "grace":
 			n.Grace = new(clock.Duration)
-			if err := (field{k, n.Grace}).set(v); err != nil {
+			if err := climate.Set(n.Grace, v); err != nil {
 				return fmt.Errorf("%s: %w", k, err)
 			}
 		case "from", "until":

@@ -3,6 +3,8 @@ package plan
 import (
 	"fmt"
 	"math"
+
+	"trial/sim/climate"
 )
 
 // Start has the numbers with which a cluster starts, as if it had already run for long. A zero is Kafka's
@@ -17,8 +19,8 @@ type Start struct {
 	Generation    int32 // of the groups
 }
 
-func (s *Start) fields() []field {
-	return []field{{"leader.epoch", &s.LeaderEpoch}, {"offset", &s.Offset}, {"producer.id", &s.ProducerID}, {"producer.epoch", &s.ProducerEpoch}, {"generation", &s.Generation}}
+func (s *Start) fields() []climate.Field {
+	return []climate.Field{{Name: "leader.epoch", Value: &s.LeaderEpoch}, {Name: "offset", Value: &s.Offset}, {Name: "producer.id", Value: &s.ProducerID}, {Name: "producer.epoch", Value: &s.ProducerEpoch}, {Name: "generation", Value: &s.Generation}}
 }
 
 // room is how far a number can still grow during a run. Kafka does not handle an overflow of leader epochs

@@ -54,13 +54,13 @@ func (p Plan) String() string {
 		line("minority", p.Minority.String())
 	}
 	if p.Start != (Start{}) {
-		line("start", printFields(p.Start.fields()))
+		line("start", climate.PrintFields(p.Start.fields()))
 	}
 	if p.Mutant != "" {
 		line("mutant", p.Mutant)
 	}
-	line("net", printFields(timingFields(p.Net.Fields())))
-	line("disk", printFields(timingFields(p.Disk.Fields())))
+	line("net", climate.PrintFields(p.Net.Fields()))
+	line("disk", climate.PrintFields(p.Disk.Fields()))
 	for _, n := range p.Nodes {
 		line("node", n.String())
 	}
@@ -116,51 +116,29 @@ func ParseFor(text, engine string) (Plan, error) {
 	}
 	var keys, drawn []string
 	isOld := false
-	for i, raw := range lines {
-		words := strings.Fields(raw)
-		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
-			continue
-		}
+	schedule, err := climate.ReadLines(lines, PlanVersion, func(line string, words []string) (err error) {
 		key, rest := words[0], words[1:]
-		if keys == nil && key != "plan" {
-			return p, fmt.Errorf("line %d: a plan begins with the line: plan %d", i+1, PlanVersion)
-		}
-		keys = xslices.AppendNew(keys, key)
-		if key == "faults" {
-			if len(rest) > 0 && !strings.HasPrefix(rest[0], "#") {
-				return p, fmt.Errorf("line %d: faults: write each fault on a line of its own, after this line", i+1)
-			}
-			blank := strings.Repeat("\n", i+1) // so that errors contain line numbers of the file
-			s, err := faults.Parse(blank + strings.Join(lines[i+1:], "\n"))
-			if err != nil {
-				return p, err
-			}
-			p.Faults = s
-			break
-		}
-		if key == "drawn" {
+		keys, isOld = xslices.AppendNew(keys, key), isOld || IsFirstVersion(words)
+		switch text := strings.TrimPrefix(strings.TrimSpace(line), key); key {
+		case "drawn":
 			drawn = append(drawn, rest...)
-			continue
+		case "acl", "quota":
+			return p.parseAccess(key, strings.TrimSpace(text))
+		case "do":
+			err = p.parseAction(text)
+		default:
+			err = p.parseLine(key, rest)
 		}
-		if key == "do" {
-			if err := p.parseAction(strings.TrimPrefix(strings.TrimSpace(raw), key)); err != nil {
-				return p, fmt.Errorf("line %d: do: %w", i+1, err)
-			}
-			continue
+		if err != nil {
+			return fmt.Errorf("%s: %w", key, err)
 		}
-		if key == "acl" || key == "quota" {
-			if err := p.parseAccess(key, strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(raw), key))); err != nil {
-				return p, fmt.Errorf("line %d: %w", i+1, err)
-			}
-			continue
-		}
-		if err := p.parseLine(key, rest); err != nil {
-			return p, fmt.Errorf("line %d: %s: %w", i+1, key, err)
-		}
-		isOld = isOld || IsFirstVersion(words)
+		return nil
+	})
+	if err != nil {
+		return p, err
 	}
-	if keys == nil {
-		return p, fmt.Errorf("the plan is empty; it begins with the line: plan %d", PlanVersion)
+	if p.Faults, err = faults.Parse(schedule); err != nil {
+		return p, err
 	}
 	p.parseDrawn(drawn)
 	p.fillTiming(keys)
@@ -203,11 +181,11 @@ func joined(lines []string) []string {
 func (p *Plan) parseLine(key string, rest []string) (err error) {
 	switch key {
 	case "net":
-		return parseFields(rest, timingFields(p.Net.Fields()))
+		return climate.ParseFields(rest, p.Net.Fields())
 	case "disk":
-		return parseFields(rest, timingFields(p.Disk.Fields()))
+		return climate.ParseFields(rest, p.Disk.Fields())
 	case "start":
-		return parseFields(rest, p.Start.fields())
+		return climate.ParseFields(rest, p.Start.fields())
 	case "engine":
 		if p.Engine = (&Engine{Name: strings.Join(rest, " ")}); len(rest) == 0 {
 			return fmt.Errorf("it needs a name, as in: engine kafka:4.4.0")
@@ -253,9 +231,9 @@ func (p *Plan) parseValue(key, v string) (err error) {
 	case "for":
 		p.For, err = clock.Parse(v)
 	case "brokers":
-		err = setInt(v, 32, func(n int64) { p.Brokers = int32(n) })
+		err = climate.Set(&p.Brokers, v)
 	case "buggify":
-		err = field{"buggify", &p.Buggify}.set(v)
+		err = climate.Set(&p.Buggify, v)
 	case "kafka":
 		p.Kafka, err = v, checkRelease(v)
 	case "kraft":
@@ -263,13 +241,13 @@ func (p *Plan) parseValue(key, v string) (err error) {
 	case "txn":
 		p.Txn, err = parseLevel(key, v, 2)
 	case "elr":
-		err = field{"elr", &p.ELR}.set(v)
+		err = climate.Set(&p.ELR, v)
 	case "linger":
-		err = field{"linger", &p.Linger}.set(v)
+		err = climate.Set(&p.Linger, v)
 	case "inspect":
-		err = field{"inspect", &p.Inspect}.set(v)
+		err = climate.Set(&p.Inspect, v)
 	case "rest":
-		err = field{"rest", &p.Rest}.set(v)
+		err = climate.Set(&p.Rest, v)
 	case "mutant":
 		p.Mutant = v
 	case "set":
@@ -288,7 +266,7 @@ func (p *Plan) parseValue(key, v string) (err error) {
 
 // parseLevel parses the level of a feature.
 func parseLevel(key, v string, most int) (level int, err error) {
-	err = setInt(v, 32, func(n int64) { level = int(n) })
+	err = climate.Set(&level, v)
 	if err == nil && (level < 0 || level > most) {
 		err = fmt.Errorf("%s %d: must be 0 to %d", key, level, most)
 	}
@@ -320,9 +298,9 @@ func (p *Plan) parseTopic(words []string) error {
 		var err error
 		switch k {
 		case "partitions":
-			err = setInt(v, 32, func(n int64) { t.Partitions = int32(n) })
+			err = climate.Set(&t.Partitions, v)
 		case "replicas":
-			err = setInt(v, 32, func(n int64) { t.Replicas = int32(n) })
+			err = climate.Set(&t.Replicas, v)
 		case "assignment":
 			t.Assignment, err = parseAssignment(v)
 		case "from":
