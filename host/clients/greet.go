@@ -4,10 +4,8 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"slices"
 	"strings"
@@ -35,7 +33,7 @@ func (p *Properties) Greet(ctx context.Context, addr string) (ask.Versions, erro
 			return nil, fmt.Errorf("TLS with %s failed: %w; %s", addr, err, tlsAdvice(err))
 		}
 	}
-	resp, err := exchange(nc, kmsg.NewPtrApiVersionsRequest())
+	resp, err := wire.Exchange(nc, "trial", kmsg.NewPtrApiVersionsRequest())
 	switch {
 	case err != nil && ctx.Err() != nil:
 		return nil, fmt.Errorf("%s accepts connections, but does not respond; is it a Kafka listener with security.protocol=%s?", addr, p.Protocol())
@@ -65,7 +63,7 @@ func (p *Properties) fitsSASL(nc net.Conn, addr string, v ask.Versions) error {
 	}
 	req := kmsg.NewPtrSASLHandshakeRequest()
 	req.Version, req.Mechanism = 1, mechanism
-	r, err := exchange(nc, req)
+	r, err := wire.Exchange(nc, "trial", req)
 	if err != nil {
 		return nil // some brokers without SASL close the connection
 	}
@@ -104,26 +102,4 @@ func withoutAddresses(err error) error {
 		return op.Err
 	}
 	return err
-}
-
-// maxGreeting limits the responses of Greet. The first bytes of TLS and of HTTP are larger lengths.
-const maxGreeting = 1 << 20
-
-func exchange(nc net.Conn, req kmsg.Request) (kmsg.Response, error) {
-	if _, err := nc.Write(kmsg.NewRequestFormatter(kmsg.FormatterClientID("trial")).AppendRequest(nil, req, 1)); err != nil {
-		return nil, err
-	}
-	var size uint32
-	if err := binary.Read(nc, binary.BigEndian, &size); err != nil {
-		return nil, err
-	} else if size > maxGreeting {
-		return nil, errors.New("it speaks another protocol")
-	}
-	frame := make([]byte, size)
-	if _, err := io.ReadFull(nc, frame); err != nil {
-		return nil, err
-	}
-	resp := req.ResponseKind()
-	_, err := wire.ParseResponse(frame, resp)
-	return resp, err
 }

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/wire"
 )
 
 const (
@@ -67,7 +69,7 @@ func probeBroker(ctx context.Context, addr string, encrypted bool) error {
 			},
 		})
 	}
-	switch _, err := sendRequest(conn, kmsg.NewPtrApiVersionsRequest()); {
+	switch _, err := wire.Exchange(conn, "simrun", kmsg.NewPtrApiVersionsRequest()); {
 	case err == nil || wantsCertificate:
 		return nil
 	case ctx.Err() != nil:

@@ -4,10 +4,8 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/x509"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"slices"
 	"sync"
@@ -67,8 +65,7 @@ func (c *Cluster) queryPeers(ctx context.Context) (voters []int32, err error) {
 // connect opens a connection to the controller of a peer, with the credentials of this node.
 func (p *identity) connect(ctx context.Context, conn net.Conn, host string) (_ net.Conn, err error) {
 	if p.controlTLS != nil {
-		var unknown x509.UnknownAuthorityError
-		if conn, err = p.controlTLS.Connect(ctx, conn, host); errors.As(err, &unknown) {
+		if conn, err = p.controlTLS.Connect(ctx, conn, host); errors.As(err, new(x509.UnknownAuthorityError)) {
 			return nil, errRejected
 		} else if err != nil {
 			return nil, err
@@ -81,14 +78,14 @@ func (p *identity) connect(ctx context.Context, conn net.Conn, host string) (_ n
 	if err != nil {
 		return nil, err
 	}
-	if _, err := sendRequest(conn, &kmsg.SASLHandshakeRequest{Version: 1, Mechanism: p.control.Mechanism}); err != nil {
+	if _, err := wire.Exchange(conn, "simrun", &kmsg.SASLHandshakeRequest{Version: 1, Mechanism: p.control.Mechanism}); err != nil {
 		return nil, err
 	}
 	for message := []byte(nil); ; {
 		if message, err = client.Step(message); err != nil || message == nil {
 			return conn, err
 		}
-		resp, err := sendRequest(conn, &kmsg.SASLAuthenticateRequest{Version: 2, SASLAuthBytes: message})
+		resp, err := wire.Exchange(conn, "simrun", &kmsg.SASLAuthenticateRequest{Version: 2, SASLAuthBytes: message})
 		if err != nil {
 			return nil, err
 		}
@@ -120,7 +117,7 @@ func (c *Cluster) queryPeer(ctx context.Context, peer Peer) (clusterID string, v
 			return "", nil, err
 		}
 	}
-	resp, err := sendRequest(conn, describe)
+	resp, err := wire.Exchange(conn, "simrun", describe)
 	if err != nil {
 		return "", nil, err
 	}
@@ -132,7 +129,7 @@ func (c *Cluster) queryPeer(ctx context.Context, peer Peer) (clusterID string, v
 	topic := kmsg.NewDescribeQuorumRequestTopic()
 	topic.Topic, topic.Partitions = quorum.TopicName, append(topic.Partitions, kmsg.NewDescribeQuorumRequestTopicPartition())
 	req.Topics = append(req.Topics, topic)
-	if resp, err = sendRequest(conn, req); err != nil {
+	if resp, err = wire.Exchange(conn, "simrun", req); err != nil {
 		return cluster.ClusterID, nil, nil // there is no active controller at the moment
 	}
 	for _, t := range resp.(*kmsg.DescribeQuorumResponse).Topics {
@@ -143,34 +140,4 @@ func (c *Cluster) queryPeer(ctx context.Context, peer Peer) (clusterID string, v
 		}
 	}
 	return cluster.ClusterID, voters, nil
-}
-
-// sendRequest sends one request and waits for the response.
-func sendRequest(conn net.Conn, req kmsg.Request) (kmsg.Response, error) {
-	const correlationID = 1
-	name := "simrun"
-	frame := wire.AppendRequest(make([]byte, 4), req, correlationID, &name)
-	binary.BigEndian.PutUint32(frame, uint32(len(frame)-4))
-	if _, err := conn.Write(frame); err != nil {
-		return nil, err
-	}
-	var size [4]byte
-	if _, err := io.ReadFull(conn, size[:]); err != nil {
-		return nil, err
-	}
-	const most = 1 << 20 // limits the response: the other side may not be a broker
-	n := binary.BigEndian.Uint32(size[:])
-	if n > most {
-		return nil, fmt.Errorf("no Kafka broker: its response has %d bytes", n)
-	}
-	answer := make([]byte, n)
-	if _, err := io.ReadFull(conn, answer); err != nil {
-		return nil, err
-	}
-	resp := req.ResponseKind()
-	id, err := wire.ParseResponse(answer, resp)
-	if err == nil && id != correlationID {
-		err = errors.New("no Kafka broker: its response belongs to another request")
-	}
-	return resp, err
 }

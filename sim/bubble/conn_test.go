@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/wire"
 	"trial/sim/bubble"
 )
 
@@ -36,14 +37,11 @@ func dial(t *testing.T, c *bubble.Cluster, to string) net.Conn {
 // answer reads one response and returns its correlation id.
 func answer(t *testing.T, conn net.Conn) int32 {
 	t.Helper()
-	var head [8]byte
-	if _, err := io.ReadFull(conn, head[:]); err != nil {
+	frame, err := wire.ReadFrame(conn, 1<<20)
+	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := io.CopyN(io.Discard, conn, int64(binary.BigEndian.Uint32(head[:]))-4); err != nil {
-		t.Fatal(err)
-	}
-	return int32(binary.BigEndian.Uint32(head[4:]))
+	return int32(binary.BigEndian.Uint32(frame))
 }
 
 // inBubble runs f with a cluster that has no faults.

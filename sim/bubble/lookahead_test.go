@@ -7,6 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/wire"
 	"trial/sim/cluster/scenario"
 )
 
@@ -30,14 +33,7 @@ func ping(c *Cluster, to string, until time.Duration) (answers int) {
 
 func answered(conn net.Conn) bool {
 	_ = conn.SetDeadline(time.Now().Add(2 * time.Second))
-	if _, err := conn.Write([]byte{0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 7, 0xff, 0xff}); err != nil {
-		return false
-	}
-	var size [4]byte
-	if _, err := io.ReadFull(conn, size[:]); err != nil {
-		return false
-	}
-	_, err := io.CopyN(io.Discard, conn, int64(binary.BigEndian.Uint32(size[:])))
+	_, err := wire.Exchange(conn, "test", kmsg.NewPtrApiVersionsRequest())
 	return err == nil
 }
 

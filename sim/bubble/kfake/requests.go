@@ -14,7 +14,7 @@ import (
 // read reads the requests of the client.
 func (s *session) read() error {
 	for {
-		frame, err := readFrame(s.client)
+		frame, err := wire.ReadFrame(s.client, maxFrame)
 		if err != nil {
 			return err
 		}
@@ -103,13 +103,13 @@ func (s *session) forward(frame []byte, r *reply) error {
 		return net.ErrClosed
 	}
 	defer func() { <-s.sending }()
-	return writeFrame(s.broker, frame)
+	return wire.WriteFrame(s.broker, frame)
 }
 
 // receive reads the responses of the broker.
 func (s *session) receive() error {
 	for {
-		frame, err := readFrame(s.broker)
+		frame, err := wire.ReadFrame(s.broker, maxFrame)
 		if err != nil {
 			return err
 		}
@@ -143,7 +143,7 @@ func (s *session) write() error {
 		if !ok {
 			return nil
 		}
-		if err := writeFrame(s.client, frame); err != nil {
+		if err := wire.WriteFrame(s.client, frame); err != nil {
 			return err
 		}
 	}

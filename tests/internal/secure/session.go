@@ -7,10 +7,8 @@ import (
 	"crypto/sha512"
 	"crypto/tls"
 	"encoding/base64"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"strings"
 	"sync"
@@ -64,23 +62,14 @@ var errUnreachable = errors.New("the broker accepts no connections")
 
 func (s *session) write(frame []byte) {
 	if s.err == nil {
-		_, s.err = s.conn.Write(append(binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame...))
+		s.err = wire.WriteFrame(s.conn, frame)
 	}
 }
 
-func (s *session) read() []byte {
-	var size [4]byte
+func (s *session) read() (frame []byte) {
 	if s.err == nil {
-		_, s.err = io.ReadFull(s.conn, size[:])
+		frame, s.err = wire.ReadFrame(s.conn, 1<<24-1) // the first byte of TLS is not 0
 	}
-	if s.err == nil && size[0] != 0 {
-		s.err = errors.New("the broker speaks TLS")
-	}
-	if s.err != nil {
-		return nil
-	}
-	frame := make([]byte, binary.BigEndian.Uint32(size[:]))
-	_, s.err = io.ReadFull(s.conn, frame)
 	return frame
 }
 
