@@ -21,13 +21,6 @@ type ConfigChange struct {
 	Delete      bool
 }
 
-// ConfigEntry is one config of a resource.
-type ConfigEntry struct {
-	Name, Value string
-	Default     bool
-	ReadOnly    bool
-}
-
 // Resource types of configs.
 const (
 	ResourceTopic  = kmsg.ConfigResourceTypeTopic
@@ -115,35 +108,6 @@ func (a *Admin) AlterConfigs(kind kmsg.ConfigResourceType, name string, changes 
 	})
 }
 
-// DescribeConfigs queries the configs of a resource.
-func (a *Admin) DescribeConfigs(kind kmsg.ConfigResourceType, name string, done func(AdminReply, []ConfigEntry)) {
-	a.start(&adminCall{
-		build: func() kmsg.Request {
-			req := kmsg.NewPtrDescribeConfigsRequest()
-			rr := kmsg.NewDescribeConfigsRequestResource()
-			rr.ResourceType, rr.ResourceName = kind, name
-			req.Resources = append(req.Resources, rr)
-			return req
-		},
-		done: func(r AdminReply) { done(r, configEntries(r)) },
-	})
-}
-
-func configEntries(r AdminReply) (entries []ConfigEntry) {
-	resp, ok := r.Resp.(*kmsg.DescribeConfigsResponse)
-	if !ok || r.Err != nil {
-		return nil
-	}
-	for _, c := range resp.Resources[0].Configs {
-		e := ConfigEntry{Name: c.Name, ReadOnly: c.ReadOnly, Default: c.IsDefault || c.Source == kmsg.ConfigSourceDefaultConfig}
-		if c.Value != nil {
-			e.Value = *c.Value
-		}
-		entries = append(entries, e)
-	}
-	return entries
-}
-
 // Offset is the result of an offset query.
 type Offset struct {
 	TopicID     TopicID
@@ -183,37 +147,6 @@ func (a *Admin) ListOffsets(topic string, partition int32, query int64, committe
 				}
 			}
 			done(r, o)
-		},
-	})
-}
-
-// DescribeCluster queries the id and the brokers of the cluster (KIP-700).
-func (a *Admin) DescribeCluster(done func(AdminReply, *kmsg.DescribeClusterResponse)) {
-	a.start(&adminCall{
-		build: func() kmsg.Request { return kmsg.NewPtrDescribeClusterRequest() },
-		done: func(r AdminReply) {
-			resp, _ := r.Resp.(*kmsg.DescribeClusterResponse)
-			done(r, resp)
-		},
-	})
-}
-
-// Metadata queries the metadata of the named topics, or of all topics if there are no names.
-func (a *Admin) Metadata(topics []string, done func(AdminReply, *kmsg.MetadataResponse)) {
-	a.start(&adminCall{
-		build: func() kmsg.Request {
-			req := kmsg.NewPtrMetadataRequest()
-			req.AllowAutoTopicCreation = false
-			for _, name := range topics {
-				rt := kmsg.NewMetadataRequestTopic()
-				rt.Topic = kmsg.StringPtr(name)
-				req.Topics = append(req.Topics, rt)
-			}
-			return req
-		},
-		done: func(r AdminReply) {
-			resp, _ := r.Resp.(*kmsg.MetadataResponse)
-			done(r, resp)
 		},
 	})
 }

@@ -63,10 +63,6 @@ func adminResult(resp kmsg.Response) int16 {
 		if len(r.Resources) == 1 {
 			return r.Resources[0].ErrorCode
 		}
-	case *kmsg.DescribeConfigsResponse:
-		if len(r.Resources) == 1 {
-			return r.Resources[0].ErrorCode
-		}
 	case *kmsg.AlterReplicaLogDirsResponse:
 		if len(r.Topics) == 1 && len(r.Topics[0].Partitions) == 1 {
 			return r.Topics[0].Partitions[0].ErrorCode
@@ -85,10 +81,6 @@ func adminResult(resp kmsg.Response) int16 {
 		if r.ErrorCode == 0 && len(r.Topics) == 1 && len(r.Topics[0].Partitions) == 1 {
 			return r.Topics[0].Partitions[0].ErrorCode
 		}
-		return r.ErrorCode
-	case *kmsg.DescribeClusterResponse:
-		return r.ErrorCode
-	case *kmsg.MetadataResponse:
 		return r.ErrorCode
 	case *kmsg.DescribeLogDirsResponse:
 		return r.ErrorCode

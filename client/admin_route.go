@@ -23,8 +23,6 @@ func (c *Cluster) responsible(req kmsg.Request) (id int32, ok bool) {
 		return c.controller, !hasNone
 	case *kmsg.IncrementalAlterConfigsRequest:
 		return namedBroker(req.Resources[0].ResourceType, req.Resources[0].ResourceName)
-	case *kmsg.DescribeConfigsRequest:
-		return namedBroker(req.Resources[0].ResourceType, req.Resources[0].ResourceName)
 	}
 	return -1, false
 }

@@ -399,11 +399,6 @@ func TestAdminRetriesUntilTheOutcomeIsKnown(t *testing.T) {
 	step(func() {
 		a.AlterConfigs(client.ResourceTopic, "t", []client.ConfigChange{{Name: "segment.bytes", Value: "1"}}, note("alter"))
 	})
-	step(func() {
-		a.DescribeConfigs(client.ResourceTopic, "t", func(r client.AdminReply, list []client.ConfigEntry) {
-			note(fmt.Sprint("describe ", list))(r)
-		})
-	})
 	w.cluster.topics[0].parts[1].fill(7)
 	step(func() {
 		a.ListOffsets("t", 1, client.OffsetLatest, false, func(r client.AdminReply, o client.Offset) { note(fmt.Sprint("list ", o.Offset))(r) })
@@ -413,20 +408,10 @@ func TestAdminRetriesUntilTheOutcomeIsKnown(t *testing.T) {
 			a.DeleteRecords("t", 1, offset, func(r client.AdminReply, d client.Deleted) { note(fmt.Sprint("below ", d.Low))(r) })
 		})
 	}
-	step(func() {
-		a.DescribeCluster(func(r client.AdminReply, c *kmsg.DescribeClusterResponse) {
-			note(fmt.Sprint("cluster ", len(c.Brokers)))(r)
-		})
-	})
-	step(func() {
-		a.Metadata([]string{"t"}, func(r client.AdminReply, m *kmsg.MetadataResponse) {
-			note(fmt.Sprint("metadata ", len(m.Topics[0].Partitions)))(r)
-		})
-	})
 	step(func() { a.DeleteTopic("t", note("delete")) })
 	step(func() { a.DeleteTopic("t", note("delete")) })
-	want := "[create 1 0 create 2 36 widen 1 0 alter 1 0 describe [{min.insync.replicas 2 false false}] 1 0" +
-		" list 7 1 0 below 4 1 0 below -1 2 1 below 7 1 0 cluster 3 1 0 metadata 3 1 0 delete 1 0 delete 2 3]"
+	want := "[create 1 0 create 2 36 widen 1 0 alter 1 0" +
+		" list 7 1 0 below 4 1 0 below -1 2 1 below 7 1 0 delete 1 0 delete 2 3]"
 	if got := fmt.Sprint(replies); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

@@ -63,16 +63,6 @@ func (b *broker) admin(req kmsg.Request, f fault) kmsg.Response {
 		}
 		resp.Resources = append(resp.Resources, rr)
 		return resp
-	case *kmsg.DescribeConfigsRequest:
-		resp := kmsg.NewPtrDescribeConfigsResponse()
-		rr := kmsg.NewDescribeConfigsResponseResource()
-		rr.ResourceType, rr.ResourceName = req.Resources[0].ResourceType, req.Resources[0].ResourceName
-		rc := kmsg.NewDescribeConfigsResponseResourceConfig()
-		value := "2"
-		rc.Name, rc.Value, rc.Source = "min.insync.replicas", &value, kmsg.ConfigSourceDynamicTopicConfig
-		rr.Configs = append(rr.Configs, rc)
-		resp.Resources = append(resp.Resources, rr)
-		return resp
 	case *kmsg.DeleteRecordsRequest:
 		resp := kmsg.NewPtrDeleteRecordsResponse()
 		rt := kmsg.NewDeleteRecordsResponseTopic()
@@ -94,15 +84,6 @@ func (b *broker) admin(req kmsg.Request, f fault) kmsg.Response {
 		}
 		rt.Partitions = append(rt.Partitions, rp)
 		resp.Topics = append(resp.Topics, rt)
-		return resp
-	case *kmsg.DescribeClusterRequest:
-		resp := kmsg.NewPtrDescribeClusterResponse()
-		resp.ClusterID = "model"
-		for _, o := range b.c.brokers {
-			rb := kmsg.NewDescribeClusterResponseBroker()
-			rb.NodeID, rb.Host, rb.Port = o.id, o.addr[:len(o.addr)-5], 9092
-			resp.Brokers = append(resp.Brokers, rb)
-		}
 		return resp
 	}
 	b.c.w.t.Fatalf("the model has no answer to %T", req)

@@ -44,7 +44,7 @@ func TestAnAdminFollowsTheControllerOfZooKeeper(t *testing.T) {
 		a.CreateTopic(client.TopicSpec{Name: name, Partitions: 1, Replicas: 1}, func(client.AdminReply) {})
 		w.runUntil(w.Now().Add(5*clock.Second), nil)
 	}
-	a.DescribeConfigs(client.ResourceBroker, "1", func(client.AdminReply, []client.ConfigEntry) {})
+	a.AlterConfigs(client.ResourceBroker, "1", []client.ConfigChange{{Name: "log.roll.ms", Value: "60000"}}, func(client.AdminReply) {})
 	w.runUntil(w.Now().Add(clock.Second), nil)
 	if want := []int32{1, 3, 3, 3, 2, 1}; !slices.Equal(asked, want) || len(w.cluster.topics) != 3 {
 		t.Errorf("requests went to %v, want %v; %d topics exist", asked, want, len(w.cluster.topics))

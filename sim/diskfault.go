@@ -20,37 +20,11 @@ func (w *World) DelayDisk(id engine.NodeID, v engine.VolumeID, all, syncs clock.
 	w.Volume(id, v).Delay(all, syncs)
 }
 
-// FailNextAppend makes the next append or write on a volume fail.
-func (w *World) FailNextAppend(id engine.NodeID, v engine.VolumeID) {
-	w.FailDisk(id, v, simdisk.FailAppend, 0, 1)
-}
-
-// ShortAppend makes the next append or write on a volume write only a part of its data.
-func (w *World) ShortAppend(id engine.NodeID, v engine.VolumeID) {
-	w.FailDisk(id, v, simdisk.ShortAppend, 0, 1)
-}
-
-// FailSync makes the next sync on a volume fail, or all of them until RepairDisk.
-func (w *World) FailSync(id engine.NodeID, v engine.VolumeID, latched bool) {
-	times := 1
-	if latched {
-		times = -1
-	}
-	w.FailDisk(id, v, simdisk.FailSync, 0, times)
-}
-
 // FailDisk makes operations of one kind fail: it skips some of them, then fails the
 // given number (times). If times is negative, they fail until RepairDisk.
 func (w *World) FailDisk(id engine.NodeID, v engine.VolumeID, kind simdisk.FaultKind, skip, times int) {
 	w.fault(id, "fail-disk", int64(v), int64(kind), int64(skip)<<32|int64(uint32(int32(times))))
 	w.Volume(id, v).Fail(kind, skip, times)
-}
-
-// LimitDisk sets how many more bytes can be written to a volume; negative means no
-// limit.
-func (w *World) LimitDisk(id engine.NodeID, v engine.VolumeID, bytes int64) {
-	w.fault(id, "limit-disk", int64(v), bytes)
-	w.Volume(id, v).Limit(bytes)
 }
 
 // FillDisk simulates other software that fills a volume: only rest bytes stay free,

@@ -11,8 +11,7 @@
 // An event for a program waits in the inbox of its node until the node is free. A node
 // is free when it is not paused and the simulated processing time of its previous event
 // has passed. Sends and disk operations of an event start when its processing time
-// ends. All instants are on the timeline of the world; the clock of a node may drift
-// against it.
+// ends. All instants are on the timeline of the world.
 //
 // # Trace and hash
 //

@@ -114,12 +114,6 @@ func (w *World) Resume(id engine.NodeID) bool {
 	return true
 }
 
-// SlowNode multiplies the processing times of a node; factor 1 is normal speed.
-func (w *World) SlowNode(id engine.NodeID, factor int64) {
-	w.fault(id, "slow-node", factor)
-	w.node(id).slow = max(1, factor)
-}
-
 // Ended reports whether the latest incarnation ended by Host.Exit, and how.
 func (w *World) Ended(id engine.NodeID) (bool, error) {
 	n := w.node(id)
@@ -139,13 +133,4 @@ func (w *World) Connections(id engine.NodeID) int {
 func (w *World) SkewClock(id engine.NodeID, ahead clock.Duration) {
 	w.fault(id, "skew", int64(ahead))
 	w.node(id).wall = ahead
-}
-
-// Drift makes the monotonic clock of a node fast by ppm millionths from now on, or slow
-// if ppm is negative. Timers that are already armed keep their instant.
-func (w *World) Drift(id engine.NodeID, ppm int64) {
-	w.fault(id, "drift", ppm)
-	d := &w.node(id).drift
-	now := w.tl.Now()
-	*d = drift{ppm: max(-500_000, min(ppm, 500_000)), global: now, local: d.toLocal(now)}
 }

@@ -241,21 +241,21 @@ func TestDiskFaultsReachPrograms(t *testing.T) {
 	write := func() *engine.DiskOp {
 		return do(&engine.DiskOp{Kind: engine.OpAppend, File: file, Data: make([]byte, 100)})
 	}
-	w.FailNextAppend(1, 0)
+	w.FailDisk(1, 0, simdisk.FailAppend, 0, 1)
 	if e1, e2 := write().Err, write().Err; e1 != engine.ErrIO || e2 != nil {
-		t.Errorf("FailNextAppend: %v, then %v", e1, e2)
+		t.Errorf("FailAppend: %v, then %v", e1, e2)
 	}
-	w.ShortAppend(1, 0)
+	w.FailDisk(1, 0, simdisk.ShortAppend, 0, 1)
 	if op := write(); op.Err != nil || op.N >= 100 {
 		t.Errorf("ShortAppend took %d bytes, %v", op.N, op.Err)
 	}
-	w.FailSync(1, 0, false)
+	w.FailDisk(1, 0, simdisk.FailSync, 0, 1)
 	if err := do(&engine.DiskOp{Kind: engine.OpSyncFile, File: file}).Err; err != engine.ErrIO {
 		t.Errorf("FailSync: %v", err)
 	}
-	w.LimitDisk(1, 0, 0)
+	w.Volume(1, 0).Limit(0)
 	if err := write().Err; err != engine.ErrNoSpace {
-		t.Errorf("LimitDisk: %v", err)
+		t.Errorf("Limit: %v", err)
 	}
 	w.OfflineDisk(1, 0)
 	if err := write().Err; err != engine.ErrOffline {
@@ -287,7 +287,7 @@ func TestDiskFaultsReachPrograms(t *testing.T) {
 	}
 }
 
-func TestSlowNodeSlowDiskSlowLink(t *testing.T) {
+func TestASlowLinkLowersTheRate(t *testing.T) {
 	rate := func(tune func(w *sim.World)) uint64 {
 		w, p := echoes(2, sim.Options{Seed: 4})
 		w.RunUntil(at(clock.Second))
@@ -297,13 +297,8 @@ func TestSlowNodeSlowDiskSlowLink(t *testing.T) {
 		return p[0].Echoed() - before
 	}
 	plain := rate(func(*sim.World) {})
-	for name, tune := range map[string]func(w *sim.World){
-		"node": func(w *sim.World) { w.SlowNode(1, 1000) },
-		"link": func(w *sim.World) { w.SlowLink(1, 2, 20) },
-	} {
-		if n := rate(tune); n == 0 || n > plain/2 {
-			t.Errorf("slow %s: %d echoes instead of %d", name, n, plain)
-		}
+	if n := rate(func(w *sim.World) { w.DelayLink(1, 2, 20*clock.Millisecond) }); n == 0 || n > plain/2 {
+		t.Errorf("%d echoes instead of %d", n, plain)
 	}
 }
 

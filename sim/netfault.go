@@ -39,25 +39,12 @@ func (w *World) LastRead(a, b engine.NodeID) clock.Instant {
 // LinkCut reports whether all traffic from a to b is dropped.
 func (w *World) LinkCut(a, b engine.NodeID) bool { return w.net.Cuts(w.node(a).index, w.node(b).index) }
 
-// Heal undoes Cut, CutOneWay and Clog between the nodes of a and those of b, in
-// both directions.
-func (w *World) Heal(a, b []engine.NodeID) {
-	heal := func(from, to *node) {
-		w.fault(from.id, "heal", int64(to.id))
-		w.net.Heal(from.index, to.index)
-		w.net.Unclog(from.index, to.index)
-	}
-	w.pairs(a, b, heal)
-	w.pairs(b, a, heal)
-}
-
 // HealAll ends every cut, clog, slow link, hold and alteration of the network. It also
 // reports broken connections to the ends that have not noticed yet.
 func (w *World) HealAll() {
 	w.fault(0, "heal-all")
 	for _, a := range w.nodes {
 		for _, b := range w.nodes {
-			w.net.Slow(a.index, b.index, 1)
 			w.net.Delay(a.index, b.index, 0)
 			w.net.Heal(a.index, b.index)
 			w.net.Unclog(a.index, b.index)
@@ -85,12 +72,6 @@ func (w *World) Unclog(a, b []engine.NodeID) {
 		w.fault(from.id, "unclog", int64(to.id))
 		w.net.Unclog(from.index, to.index)
 	})
-}
-
-// SlowLink multiplies the latency from a to b; factor 1 is normal speed.
-func (w *World) SlowLink(a, b engine.NodeID, factor int64) {
-	w.fault(a, "slow-link", int64(b), factor)
-	w.net.Slow(w.node(a).index, w.node(b).index, factor)
 }
 
 // DelayLink adds a delay to all traffic from a to b; 0 ends the fault.

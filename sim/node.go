@@ -25,11 +25,9 @@ type node struct {
 	wakeUpScheduled bool          // a wake-up is on the timeline
 	running         bool          // a program is being called
 	paused          bool
-	slow            int64 // factor for processing times
 	timerWatches    []*timerWatch
 
-	wall  clock.Duration // added to the wall clock
-	drift drift
+	wall clock.Duration // added to the wall clock
 
 	exit struct {
 		ended bool
@@ -144,7 +142,7 @@ func (n *node) work() {
 func (n *node) serve(bytes int) {
 	s := &n.w.opt.Service
 	d := s.Base + s.PerKiB*clock.Duration(bytes)>>10
-	n.busy = n.w.tl.Now().Add(d * clock.Duration(n.slow))
+	n.busy = n.w.tl.Now().Add(d)
 }
 
 // Ready is called by the network when a connection has an event.
@@ -180,33 +178,4 @@ func (n *node) BeforeTruncate(v *simdisk.Volume, file engine.FileID, size int64)
 	n.machine.CutRegions(func(f engine.FileID, pos int64, bytes int) bool {
 		return v.SameFile(f, file) && pos+int64(bytes) > size
 	})
-}
-
-// drift maps between the timeline and the monotonic clock of a node. The zero value
-// means no drift.
-type drift struct {
-	ppm    int64 // how fast the clock runs, in millionths; negative if slow
-	global clock.Instant
-	local  clock.Instant
-}
-
-func (d *drift) toLocal(g clock.Instant) clock.Instant {
-	if d.ppm == 0 && d.global == d.local {
-		return g
-	}
-	span := int64(g - d.global)
-	return d.local + clock.Instant(span+span/1_000_000*d.ppm+span%1_000_000*d.ppm/1_000_000)
-}
-
-// toGlobal is the first instant at which the local clock shows at least l.
-func (d *drift) toGlobal(l clock.Instant) clock.Instant {
-	if d.ppm == 0 && d.global == d.local || l == clock.Never {
-		return l
-	}
-	span, rate := int64(l-d.local), 1_000_000+d.ppm
-	g := d.global + clock.Instant(span/rate*1_000_000+span%rate*1_000_000/rate)
-	for d.toLocal(g) < l {
-		g++
-	}
-	return g
 }

@@ -1,8 +1,6 @@
 package sim
 
 import (
-	"slices"
-
 	"trial/clock"
 	"trial/clock/virtual"
 )
@@ -18,14 +16,11 @@ type parking struct {
 // heldFor is longer than any run.
 const heldFor = 100_000 * clock.Hour
 
-// Park stops all timers with engine.Timer.Parks, until Unpark. It refuses, and returns false, if the clock of a node drifts.
-func Park(w *World) bool {
-	if slices.ContainsFunc(w.nodes, func(n *node) bool { return n.drift.ppm != 0 }) {
-		return false
-	}
-	w.parking.on, w.parking.since = true, w.Now()
-	return true
-}
+// Park stops all timers with engine.Timer.Parks, until Unpark.
+func Park(w *World) { w.parking.on, w.parking.since = true, w.Now() }
+
+// ParkedSince returns when the world was parked, and whether it still is.
+func ParkedSince(w *World) (clock.Instant, bool) { return w.parking.since, w.parking.on }
 
 // Unpark lets the timers continue with the time that they had left. It returns for how long they have stood still. It takes no
 // virtual time and calls no program, so it may be called inside an event.
@@ -57,7 +52,7 @@ func (w *World) parked() clock.Duration {
 func (p *proc) Parked() clock.Duration { return p.w.parked() }
 
 func (t *timerTask) dueAfterParking() clock.Instant {
-	return t.p.n.drift.toGlobal(t.timer.Host.At.Add(t.p.w.parked() - t.parked))
+	return t.timer.Host.At.Add(t.p.w.parked() - t.parked)
 }
 
 // postponed reports whether a timer that is due must wait longer, because it has stood still.

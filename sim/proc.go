@@ -194,7 +194,7 @@ func (p *proc) deliverDisk(op *engine.DiskOp) {
 // The following methods implement engine.Host.
 func (p *proc) Node() engine.NodeID             { return p.n.id }
 func (p *proc) Incarnation() engine.Incarnation { return p.inc }
-func (p *proc) Now() clock.Instant              { return p.n.drift.toLocal(p.w.tl.Now()) }
+func (p *proc) Now() clock.Instant              { return p.w.tl.Now() }
 
 func (p *proc) WallMs() int64 {
 	return p.w.opt.EpochMs + p.w.tl.Now().Add(p.w.jumped+p.n.wall).Ms()
@@ -319,7 +319,7 @@ func (p *proc) Offload(job *engine.Job) {
 	t.job = job
 	s := &p.w.opt.Service
 	d := 4*s.Base + s.PerKiB*clock.Duration(job.Bytes)>>10
-	p.w.tl.Add(p.free().Add(d*clock.Duration(p.n.slow)), t)
+	p.w.tl.Add(p.free().Add(d), t)
 }
 
 // Fire runs the job and schedules its completion, unless the process has ended.

@@ -48,7 +48,7 @@ func (h *harness) Stop(n engine.NodeID)                             { h.w.Stop(n
 func (h *harness) Ended(n engine.NodeID) (bool, error)              { return h.w.Ended(n) }
 
 func (h *harness) LimitVolume(n engine.NodeID, v engine.VolumeID, bytes int64) {
-	h.w.LimitDisk(n, v, bytes)
+	h.w.Volume(n, v).Limit(bytes)
 }
 
 func (h *harness) Do(n engine.NodeID, f func()) {

@@ -47,18 +47,17 @@ func (p *proc) SetTimer(t *engine.Timer, at clock.Instant) {
 	tt := p.timerOf(t)
 	t.Host.At = at
 	tt.atOnce, tt.late, tt.held, tt.parked = at <= p.Now(), false, false, p.w.parked()
-	global := p.n.drift.toGlobal(at)
 	if t.Host.Index > 0 {
-		p.w.tl.Move(virtual.ID(t.Host.Index), global)
+		p.w.tl.Move(virtual.ID(t.Host.Index), at)
 		return
 	}
 	tt.gen++
 	if tt.suspended != 0 {
-		t.Host.Index = int32(p.w.tl.Resume(tt.suspended, global, tt))
+		t.Host.Index = int32(p.w.tl.Resume(tt.suspended, at, tt))
 		tt.suspended = 0
 		return
 	}
-	t.Host.Index = int32(p.w.tl.Add(global, tt))
+	t.Host.Index = int32(p.w.tl.Add(at, tt))
 }
 
 // StopTimer disarms a timer.

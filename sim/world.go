@@ -88,7 +88,7 @@ func (w *World) AddNode(spec NodeSpec) {
 	if spec.MaxFrame == 0 {
 		spec.MaxFrame = 100 << 20
 	}
-	n := &node{w: w, spec: spec, index: len(w.nodes), id: spec.ID, slow: 1}
+	n := &node{w: w, spec: spec, index: len(w.nodes), id: spec.ID}
 	w.nodes = append(w.nodes, n)
 	w.byID[spec.ID] = n
 	n.machine = w.net.Add(simnet.Spec{

@@ -100,23 +100,23 @@ func (s *storm) inject(seed uint64, power bool) {
 				s.At(later, func() { s.Resume(a) })
 			case 4:
 				s.Cut(one(a), one(b))
-				s.At(later, func() { s.Heal(one(a), one(b)) })
+				s.At(later, func() { s.MendOneWay(a, b); s.MendOneWay(b, a) })
 			case 5:
 				s.CutOneWay(one(a), one(b))
-				s.At(later, func() { s.Heal(one(a), one(b)) })
+				s.At(later, func() { s.MendOneWay(a, b) })
 			case 6:
 				s.Clog(one(a), one(b))
 				s.At(later, func() { s.Unclog(one(a), one(b)) })
 			case 7, 8:
 				s.ResetConns(a, b)
 			case 9:
-				s.SlowLink(a, b, 50)
+				s.DelayLink(a, b, 20*clock.Millisecond)
 			case 10:
 				s.FailDisk(3, 0, simdisk.ShortRead, 0, 1)
 			case 11:
-				s.ShortAppend(3, 0)
+				s.FailDisk(3, 0, simdisk.ShortAppend, 0, 1)
 			case 12:
-				s.FailNextAppend(3, 0)
+				s.FailDisk(3, 0, simdisk.FailAppend, 0, 1)
 			case 13:
 				s.SlowDisk(3, 0, 1+int64(a))
 			}
@@ -225,7 +225,7 @@ func TestHashDoesNotDependOnTheProcess(t *testing.T) {
 func TestHashIsTheSameOnEveryMachine(t *testing.T) {
 	s := newStorm(5, true, nil)
 	s.RunUntil(clock.Instant(5 * clock.Second))
-	const want = 0xbc5130dacca7fda1
+	const want = 0x9e2df8a730805c3c
 	if s.Hash() != want {
 		t.Errorf("hash %#x after %d events, want %#x", s.Hash(), s.Events(), uint64(want))
 	}
@@ -402,8 +402,6 @@ func TestSitesAreActiveInSomeRuns(t *testing.T) {
 
 func TestClocksSkewAndDrift(t *testing.T) {
 	var h engine.Host
-	var fired clock.Instant
-	var timer engine.Timer
 	w := runOne(func(host engine.Host) { h = host }, nil)
 	if wall := h.WallMs(); wall != 1_767_225_601_000 {
 		t.Errorf("wall clock %d", wall)
@@ -411,22 +409,5 @@ func TestClocksSkewAndDrift(t *testing.T) {
 	w.SkewClock(1, -90*clock.Second)
 	if wall := h.WallMs(); wall != 1_767_225_601_000-90_000 {
 		t.Errorf("skewed wall clock %d", wall)
-	}
-	w.Drift(1, 100_000) // 10 % fast
-	w.Call(1, func(engine.Host) {
-		timer.Fire = func() {
-			fired = w.Now()
-			if h.Now() < clock.Instant(12*clock.Second) {
-				t.Errorf("a timer for 12 s fired at %v", h.Now())
-			}
-		}
-		h.SetTimer(&timer, clock.Instant(12*clock.Second))
-	})
-	w.RunUntil(clock.Instant(20 * clock.Second))
-	if fired != clock.Instant(11*clock.Second) {
-		t.Errorf("eleven seconds of a clock that is a tenth fast ended at %v", fired)
-	}
-	if now := h.Now(); now < clock.Instant(21*clock.Second-clock.Second/10) || now > clock.Instant(22*clock.Second) {
-		t.Errorf("the fast clock shows %v at 20 s", now)
 	}
 }

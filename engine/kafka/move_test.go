@@ -438,7 +438,10 @@ func TestAMovingFollowerTruncates(t *testing.T) {
 		l := c.broker(old%3+1).image.Partition("t", 0).Leader
 		return l > 0 && l != old
 	})
-	c.Heal([]engine.NodeID{engine.NodeID(old)}, []engine.NodeID{1, 2, 3})
+	for peer := engine.NodeID(1); peer <= 3; peer++ { // the request to the controller stays delayed
+		c.MendOneWay(engine.NodeID(old), peer)
+		c.MendOneWay(peer, engine.NodeID(old))
+	}
 	c.Until("it knows", 20*clock.Second, func() bool { return c.leader() != old && b.image.Partition("t", 0).Leader != old })
 	c.produceAll(id, "b")
 	c.Until("moved", 20*clock.Second, func() bool { return p.future == nil })

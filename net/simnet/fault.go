@@ -49,15 +49,7 @@ func (n *Net) LastRead(a, b int) clock.Instant {
 	return 0
 }
 
-// Slow multiplies the latency from a to b; 1 is the normal latency.
-func (n *Net) Slow(a, b int, factor int64) {
-	if factor > 1 || n.used(a, b) != nil {
-		n.link(a, b).factor = max(1, factor)
-	}
-}
-
-// Delay adds a time to the latency of every packet from a to b; 0 is the normal latency. Unlike
-// Slow it does not multiply the rare long latencies.
+// Delay adds a time to the latency of every packet from a to b; 0 is the normal latency.
 func (n *Net) Delay(a, b int, by clock.Duration) {
 	if by > 0 || n.used(a, b) != nil {
 		n.link(a, b).delay = max(0, by)

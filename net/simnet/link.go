@@ -53,7 +53,6 @@ type link struct {
 	draw     *engine.Stream
 	climate  Climate
 	perByte  uint64         // nanoseconds per byte, as a fixed-point number with 20 binary places
-	factor   int64          // latency is multiplied by it
 	delay    clock.Duration // added to the latency
 	free     clock.Instant
 
@@ -79,7 +78,7 @@ func (l *link) latency() clock.Duration {
 	if c.Rare > 0 && int64((x>>32)*10_000>>32) < c.Rare {
 		d += clock.Duration(l.draw.N(int64(c.Slow) + 1))
 	}
-	return d*clock.Duration(l.factor) + l.delay
+	return d + l.delay
 }
 
 // serialize returns when the last of n bytes leaves the machine, if the first may leave at the

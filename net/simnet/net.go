@@ -120,7 +120,7 @@ func (n *Net) used(from, to int) *link {
 }
 
 func (n *Net) newLink(from, to *Machine) *link {
-	l := &link{from: from, to: to, factor: 1, draw: engine.NewStream(n.seed, fmt.Sprintf("net.link.%d.%d", from.id, to.id))}
+	l := &link{from: from, to: to, draw: engine.NewStream(n.seed, fmt.Sprintf("net.link.%d.%d", from.id, to.id))}
 	l.setClimate(n.climate)
 	return l
 }

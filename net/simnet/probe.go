@@ -10,7 +10,7 @@ func (n *Net) Passes(a, b int) (latency clock.Duration, ok bool) {
 	if l == nil {
 		return n.climate.Base, powered
 	}
-	return l.climate.Base*clock.Duration(l.factor) + l.delay, powered && !l.blocked()
+	return l.climate.Base + l.delay, powered && !l.blocked()
 }
 
 // Probe tells what would become of a packet without data that e sends now, such as a probe of keepalive. It sends none.

@@ -230,7 +230,7 @@ func TestClogHasNoTimeout(t *testing.T) {
 func TestSlowLink(t *testing.T) {
 	l := newLab(t, func(c *Climate, _ *Limits, _ []Spec) { c.Jitter = 0 })
 	a, _ := l.open()
-	l.net.Slow(0, 1, 40)
+	l.net.Delay(0, 1, 39*ms)
 	l.send(a, "x")
 	l.run(10*ms + 39*ms)
 	l.b.want()

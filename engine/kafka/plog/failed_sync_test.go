@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"trial/clock"
+	"trial/disk/simdisk"
 	"trial/engine"
 	"trial/internal/record"
 	"trial/sim"
@@ -52,7 +53,7 @@ func afterAFailedSync(t *testing.T, seed uint64, rewrite bool) (lost int64) {
 	s := &simulated{testhost.New(t, opt), &bench{T: t}}
 	s.restart(Known{})
 	s.fill(10)
-	s.FailSync(1, 0, false)
+	s.FailDisk(1, 0, simdisk.FailSync, 0, 1)
 	if s.result("sync", s.l.Sync) == nil {
 		t.Error("the sync succeeds")
 	}

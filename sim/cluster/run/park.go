@@ -17,12 +17,11 @@ import (
 // replication and all other timers go on. A fault or a metadata change resumes that clock in the same instant, so the cluster is then
 // in a state that it could have had without parking.
 
-// parking decides when the brokers are parked.
+// parking decides when the brokers are parked. The world knows whether they are.
 type parking struct {
-	allowed, on bool
-	patience    clock.Duration // see Park
-	since       clock.Instant  // of on
-	calmFrom    clock.Instant  // every broker must have heard from its peers after this time, which may lie ahead
+	allowed  bool
+	patience clock.Duration // see Park
+	calmFrom clock.Instant  // every broker must have heard from its peers after this time, which may lie ahead
 }
 
 // parkingCheck is the interval at which a run checks whether the brokers can be parked, or can stay so.
@@ -57,13 +56,19 @@ func longestParking(r *run) clock.Duration {
 
 func (r *run) checkParking() {
 	r.At(r.Now().Add(parkingCheck), r.checkParking)
-	switch p := &r.parking; {
-	case p.on && (r.Now().Sub(p.since) > longestParking(r) || !r.canPark(p.calmFrom.Add(-sim.Parked(r.World)))):
+	since, on := sim.ParkedSince(r.World)
+	switch calmFrom := r.parking.calmFrom; {
+	case on && (r.Now().Sub(since) > longestParking(r) || !r.canPark(calmFrom.Add(-sim.Parked(r.World)))):
 		r.awakeUntil(r.Now())
-	case !p.on && r.Now() > p.calmFrom && r.canPark(p.calmFrom.Add(-sim.Parked(r.World))) && r.stage.Ready() && sim.Park(r.World):
-		p.on, p.since = true, r.Now()
+	case !on && r.Now() > calmFrom && r.canPark(calmFrom.Add(-sim.Parked(r.World))) && r.stage.Ready():
+		sim.Park(r.World)
 		r.Note("the brokers are healthy: their heartbeats and empty fetches are parked")
 	}
+}
+
+func (r *run) isParked() bool {
+	_, on := sim.ParkedSince(r.World)
+	return on
 }
 
 // canPark reports whether no fault awaits the brokers, and each has heard from its peers after an instant of their clock.
@@ -82,8 +87,7 @@ func (r *run) canPark(since clock.Instant) bool {
 // awakeUntil resumes parked brokers now. They are not parked again before they have heard from each other after a given time.
 func (r *run) awakeUntil(at clock.Instant) {
 	p := &r.parking
-	if p.calmFrom = max(p.calmFrom, at); p.on {
-		p.on = false
+	if p.calmFrom = max(p.calmFrom, at); r.isParked() {
 		r.panel.OnUnparked(r.Now(), sim.Unpark(r.World))
 		r.Note("the brokers send heartbeats and empty fetches again")
 	}

@@ -31,8 +31,8 @@ func rested(t *testing.T, parks bool, settings ...string) (*Stage, *scripted.Pro
 		idleFor = 10 * clock.Second
 	}
 	ok(t, s.RunFor(idleFor))
-	if parks != s.run.parking.on {
-		t.Fatalf("parked: %v", s.run.parking.on)
+	if parks != s.run.isParked() {
+		t.Fatalf("parked: %v", s.run.isParked())
 	}
 	return s, writer
 }
