@@ -193,7 +193,7 @@ var ImportRules = []ImportRule{
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it talks to any broker by wire; of the engine it uses only the parser of JAAS"},
 	{Of: []string{"cmd/simrun/internal/check"}, May: []string{"internal/atomicfile", "client/ask", "internal/textfile", "internal/input", "host/clients", "client", "client/workload", "checks", "checks/history", "checks/all", "clock", "internal/report", "internal/report/timeline", "internal/cli", "internal/phrase", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it knows a cluster only by its responses"},
-	{Of: []string{"cmd/simrun/internal/bench"}, May: []string{"client/ask", "internal/input", "host/clients", "client", "checks/history", "clock", "engine", "internal/amount", "internal/freeport", "internal/kafkadist", "internal/phrase", "internal/record", "internal/textfile"},
+	{Of: []string{"cmd/simrun/internal/bench"}, May: []string{"internal/cli", "client/ask", "internal/input", "host/clients", "client", "checks/history", "clock", "engine", "internal/amount", "internal/freeport", "internal/kafkadist", "internal/phrase", "internal/record", "internal/textfile"},
 		Third: []string{"github.com/twmb/franz-go/pkg/kmsg", "github.com/HdrHistogram", "golang.org/x/sys/unix"}, Why: "every broker is another process, Trial's own too"},
 	{Of: []string{"internal/brokers/firstrun"}, May: []string{"internal/atomicfile", "sim", "sim/cluster/plan", "sim/cluster/run", "sim/cluster/world", "checks", "client", "clock", "engine", "client/ask", "internal/escape", "internal/phrase", "internal/record", "internal/wire", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it asks processes and programs in Go alike, and does not know how they run"},

@@ -5,7 +5,6 @@ package supervisor
 import (
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"unsafe"
 
@@ -103,15 +102,7 @@ func (c *content) writeText(text string) {
 
 // copyFrom fills an empty content with a file of the host.
 func (c *content) copyFrom(path string) {
-	c.change(func(file *os.File) error {
-		from, err := os.Open(path)
-		if err != nil {
-			return err
-		}
-		defer from.Close()
-		_, err = io.Copy(file, from)
-		return err
-	})
+	c.change(func(file *os.File) error { return copyFile(file, path) })
 }
 
 func (c *content) truncate(size int64) unix.Errno {

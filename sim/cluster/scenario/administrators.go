@@ -80,10 +80,8 @@ func drawConfigChanges(p *plan.Plan, s *engine.Stream) {
 	if p.SyncsEachBatch() {
 		return
 	}
-	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Operator)}
-	c.Topics, c.Partitions, c.UntilMs, c.Configs = len(p.Topics), int(p.Topics[0].Partitions), int(p.For.Ms()), 1
-	c.EveryMs, c.RequestMs = int(s.Between(100, 2000)), int(s.Between(1000, 5000))
-	c.RetryMs, c.MetadataAgeMs = int(s.Between(20, 300)), int(s.Between(1000, 60_000))
+	c := administrator(p, s, workload.Operator, 100, 2000)
+	c.Configs = 1
 	if s.Chance(1, 2) && !p.Pins("max.message.bytes") { // batches that are larger than the new limit may be in the log
 		c.MaxMessage = int(s.Between(leastMaxMessage(p), 20_000))
 	}
@@ -129,17 +127,23 @@ func drawNewCopies(p *plan.Plan, s *engine.Stream) {
 
 // drawRecreation adds a client that deletes topics and creates them again while the other clients use them.
 func drawRecreation(p *plan.Plan, s *engine.Stream) {
-	c := administrator(p, s)
+	c := administrator(p, s, workload.Operator, 100, 2000)
 	c.Recreate, c.Replicas = 1, int(p.Topics[0].Replicas)
 	c.EveryMs = int(s.Between(500, 8000))
 	p.Clients = append(p.Clients, c)
 }
 
-// administrator returns an operator that works during the fault phase.
-func administrator(p *plan.Plan, s *engine.Stream) plan.Client {
-	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Operator)}
-	c.Topics, c.Partitions, c.UntilMs = len(p.Topics), int(p.Topics[0].Partitions), int(p.For.Ms())
-	c.EveryMs, c.RequestMs = int(s.Between(100, 2000)), int(s.Between(1000, 5000))
+// newClient returns the next client of a plan, for all its topics.
+func newClient(p *plan.Plan, role workload.Role) plan.Client {
+	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(role)}
+	c.Topics, c.Partitions = len(p.Topics), int(p.Topics[0].Partitions)
+	return c
+}
+
+// administrator returns a client that works during the fault phase. The mean time between its requests is from least to most ms.
+func administrator(p *plan.Plan, s *engine.Stream, role workload.Role, least, most int64) plan.Client {
+	c := newClient(p, role)
+	c.UntilMs, c.EveryMs, c.RequestMs = int(p.For.Ms()), int(s.Between(least, most)), int(s.Between(1000, 5000))
 	c.RetryMs, c.MetadataAgeMs = int(s.Between(20, 300)), int(s.Between(1000, 60_000))
 	return c
 }
@@ -150,7 +154,7 @@ func drawGroupChanges(p *plan.Plan, s *engine.Stream) {
 	if len(groups) == 0 {
 		return
 	}
-	c := administrator(p, s)
+	c := administrator(p, s, workload.Operator, 100, 2000)
 	every, request, retry := c.EveryMs, c.RequestMs, c.RetryMs
 	c.Config = workload.Default(workload.Keeper)
 	c.Topics, c.Partitions, c.UntilMs = len(p.Topics), int(p.Topics[0].Partitions), int(p.For.Ms())

@@ -71,8 +71,7 @@ func addTransactors(p *plan.Plan, s *engine.Stream) {
 	p.Txn = 2
 	coordinatorSettings(p, s)
 	for i := range int(s.Between(1, 2)) {
-		c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Transactor)}
-		c.Topics, c.Partitions = len(p.Topics), int(p.Topics[0].Partitions)
+		c := newClient(p, workload.Transactor)
 		c.RequestMs, c.RetryMs, c.MetadataAgeMs = int(s.Between(1000, 3000)), int(s.Between(20, 200)), int(s.Between(1000, 60_000))
 		c.DeliveryMs, c.TxnTimeoutMs = int(s.Between(4000, 20_000)), int(s.Between(2000, 15_000))
 		c.TxnID, c.Accounts, c.BatchBytes = 10+i, int(s.Between(10, 500)), int(smallestSegment(p)/2)
@@ -94,8 +93,7 @@ func compactLater(p *plan.Plan, s *engine.Stream) {
 			p.OfferTopic(t, "segment.ms", strconv.FormatInt(s.Between(1000, 5000), 10))
 		}
 	}
-	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Compacter)}
-	c.Topics, c.Partitions = len(p.Topics), int(p.Topics[0].Partitions)
+	c := newClient(p, workload.Compacter)
 	c.StartMs = int(s.Between(p.For.Ms()/4, p.For.Ms()*2/3))
 	c.RequestMs, c.RetryMs, c.MetadataAgeMs = int(s.Between(1000, 10_000)), int(s.Between(20, 300)), int(s.Between(1000, 60_000))
 	producers(p, func(k *plan.Client) {

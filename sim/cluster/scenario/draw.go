@@ -353,8 +353,7 @@ func drawTopics(p *plan.Plan, s *engine.Stream) {
 
 func drawClients(p *plan.Plan, s *engine.Stream) {
 	add := func(role workload.Role) *plan.Client {
-		c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(role)}
-		c.Topics, c.Partitions = len(p.Topics), int(p.Topics[0].Partitions)
+		c := newClient(p, role)
 		c.RequestMs = int(s.Between(1000, 15_000))
 		c.RetryMs, c.MetadataAgeMs = int(s.Between(20, 300)), int(s.Between(1000, 60_000))
 		p.Clients = append(p.Clients, c)
@@ -457,9 +456,8 @@ func drawLabels(p *plan.Plan, s *engine.Stream) {
 // drawChurn adds a client that creates and deletes other topics during the fault phase, repeatedly
 // with the same names.
 func drawChurn(p *plan.Plan, s *engine.Stream) {
-	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Admin)}
+	c := newClient(p, workload.Admin)
 	c.Reuse, c.Records, c.UntilMs = 1, int(s.Between(3, 30)), int(p.For.Ms())
-	c.Topics, c.Partitions = len(p.Topics), int(p.Topics[0].Partitions)
 	c.Replicas, c.MinISR = int(min(3, p.Brokers)), int(min(2, p.Brokers))
 	c.EveryMs, c.RequestMs = int(s.Between(200, 2000)), int(s.Between(1000, 5000))
 	c.RetryMs, c.MetadataAgeMs = int(s.Between(20, 300)), int(s.Between(1000, 60_000))
@@ -535,9 +533,8 @@ func drawIdleQuorum(p *plan.Plan, s *engine.Stream) {
 // drawDeletions adds a client that deletes records at the start of partitions during the fault
 // phase.
 func drawDeletions(p *plan.Plan, s *engine.Stream) {
-	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Deleter)}
+	c := newClient(p, workload.Deleter)
 	c.UntilMs, c.EveryMs = int(p.For.Ms()), int(s.Between(300, 4000))
-	c.Topics, c.Partitions = len(p.Topics), int(p.Topics[0].Partitions)
 	c.RequestMs, c.RetryMs, c.MetadataAgeMs = int(s.Between(1000, 10_000)), int(s.Between(20, 300)), int(s.Between(1000, 60_000))
 	p.Clients = append(p.Clients, c)
 }

@@ -1,8 +1,6 @@
 package scenario
 
 import (
-	"strconv"
-
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
@@ -21,10 +19,7 @@ func severalDirectories(p *plan.Plan, s *engine.Stream) {
 // jbod adds a client that moves replicas between several log directories during the fault phase.
 func jbod(p *plan.Plan, s *engine.Stream) {
 	severalDirectories(p, s)
-	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Mover)}
-	c.Topics, c.Partitions, c.UntilMs = len(p.Topics), int(p.Topics[0].Partitions), int(p.For.Ms())
-	c.EveryMs, c.RequestMs = int(s.Between(100, 2000)), int(s.Between(1000, 5000))
-	c.RetryMs, c.MetadataAgeMs = int(s.Between(20, 300)), int(s.Between(1000, 60_000))
+	c := administrator(p, s, workload.Mover, 100, 2000)
 	p.Clients = append(p.Clients, c)
 }
 

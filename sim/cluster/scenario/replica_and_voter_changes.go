@@ -10,11 +10,8 @@ import (
 
 // reassignment adds a client that reassigns partitions during the fault phase.
 func reassignment(p *plan.Plan, s *engine.Stream) {
-	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Operator)}
-	c.Topics, c.Partitions, c.UntilMs = len(p.Topics), int(p.Topics[0].Partitions), int(p.For.Ms())
+	c := administrator(p, s, workload.Operator, 200, 3000)
 	c.Replicas, c.MinISR = int(p.Topics[0].Replicas), p.MinISR(p.Topics[0].Name)
-	c.EveryMs, c.RequestMs = int(s.Between(200, 3000)), int(s.Between(1000, 5000))
-	c.RetryMs, c.MetadataAgeMs = int(s.Between(20, 300)), int(s.Between(1000, 60_000))
 	if s.Chance(1, 2) {
 		c.Throttle = int(s.Between(100, 50_000))
 	}
@@ -44,10 +41,8 @@ func replaced(p *plan.Plan, s *engine.Stream) {
 }
 
 func changeVoters(p *plan.Plan, s *engine.Stream) {
-	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Operator)}
-	c.Topics, c.Partitions, c.UntilMs, c.Voters = len(p.Topics), int(p.Topics[0].Partitions), int(p.For.Ms()), 1
-	c.EveryMs, c.RequestMs = int(s.Between(200, 3000)), int(s.Between(1000, 5000))
-	c.RetryMs, c.MetadataAgeMs = int(s.Between(20, 300)), int(s.Between(1000, 60_000))
+	c := administrator(p, s, workload.Operator, 200, 3000)
+	c.Voters = 1
 	p.Clients = append(p.Clients, c)
 }
 

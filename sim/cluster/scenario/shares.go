@@ -99,7 +99,7 @@ func shareSettings(p *plan.Plan, s *engine.Stream) (lock int64) {
 
 // addShareClient adds a client of a share group. It works on after the faults.
 func addShareClient(p *plan.Plan, s *engine.Stream, role workload.Role, group int) *plan.Client {
-	c := administrator(p, s)
+	c := administrator(p, s, workload.Operator, 100, 2000)
 	c.Role, c.Group = role, group
 	p.Clients = append(p.Clients, c)
 	return &p.Clients[len(p.Clients)-1]

@@ -1,8 +1,6 @@
 package scenario
 
 import (
-	"strconv"
-
 	"trial/client/workload"
 	"trial/engine"
 	"trial/sim/cluster/plan"
@@ -13,8 +11,7 @@ func (o *Options) addZombie(p *plan.Plan, s *engine.Stream) {
 	if o.NoClients || p.Txn != 2 {
 		return
 	}
-	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Zombie)}
-	c.Topics, c.Partitions = len(p.Topics), int(p.Topics[0].Partitions)
+	c := newClient(p, workload.Zombie)
 	c.Replicas, c.MinISR = int(min(3, p.Brokers)), int(min(2, p.Brokers))
 	c.EveryMs, c.UntilMs, c.RequestMs = int(s.Between(200, 400)), int(p.For.Ms()), 5000
 	// With the default session timeout of KIP-848 no member would expire.

@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"trial/host/clients"
+	"trial/internal/cli"
 	"trial/internal/input"
 )
 
@@ -95,7 +96,8 @@ func Run(ctx context.Context, o Options) (r *Result, err error) {
 	if s.workloads, err = choose(o.Workloads); err != nil {
 		return nil, input.Wrong(err)
 	}
-	if s.targets, err = s.findTargets(ctx); err != nil {
+	find := func() ([]*target, error) { return parseTargets(&s.Options, s.workloads) } // it may download Apache Kafka
+	if s.targets, err = cli.UnlessInterrupted(ctx, find); err != nil {
 		return nil, cmp.Or(ctx.Err(), input.Wrong(err))
 	}
 	dir, err := os.MkdirTemp(o.Data, "simrun-bench-")
@@ -133,23 +135,6 @@ func Run(ctx context.Context, o Options) (r *Result, err error) {
 // NotStarted returns the result of a benchmark that was interrupted before its first measurement had ended.
 func NotStarted() *Result {
 	return &Result{Format: format, Started: time.Now().Truncate(time.Second), Interrupted: true}
-}
-
-// findTargets may download Apache Kafka. After the end of ctx it leaves the download to end with the process.
-func (s *session) findTargets(ctx context.Context) ([]*target, error) {
-	var targets []*target
-	done := make(chan error, 1)
-	go func() {
-		var err error
-		targets, err = parseTargets(&s.Options, s.workloads)
-		done <- err
-	}()
-	select {
-	case err := <-done:
-		return targets, err
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
 }
 
 // warm runs the workloads again and again, so that a JVM compiles their code. A workload with many partitions runs only once,

@@ -28,6 +28,7 @@ import (
 	"trial/client/ask"
 	"trial/clock"
 	"trial/host/clients"
+	"trial/internal/cli"
 	"trial/internal/input"
 )
 
@@ -158,19 +159,11 @@ func Run(ctx context.Context, o Options) (r *Report, leftovers []string, err err
 
 // judge gives up soon after an interrupt. The saved history can be checked later.
 func (s *session) judge(file string) (*Report, error) {
-	var r *Report
-	done := make(chan error, 1)
-	go func() {
-		var err error
-		r, err = s.saved.Judge(file, s.Artifacts)
-		done <- err
-	}()
-	select {
-	case err := <-done:
-		return r, err
-	case <-s.ending.Done():
+	r, err := cli.UnlessInterrupted(s.ending, func() (*Report, error) { return s.saved.Judge(file, s.Artifacts) })
+	if errors.Is(err, cli.ErrInterrupted) {
 		return Unjudged(file), nil
 	}
+	return r, err
 }
 
 // writable checks a folder before the run, so that a wrong path does not cost its result.
