@@ -156,8 +156,7 @@ func (in *Injector) Quiet() { in.quiet = true }
 func (in *Injector) Find(side string, other []string) ([]string, error) {
 	ts, err := ParseTargets(side)
 	if err == nil {
-		var unknown *UnknownNodeError
-		if errors.As(Check(Schedule{{Left: ts}}, in.world.Brokers(), in.world.Clients()), &unknown) {
+		if unknown, is := errors.AsType[*UnknownNodeError](Check(Schedule{{Left: ts}}, in.world.Brokers(), in.world.Clients())); is {
 			err = fmt.Errorf("no node is called %s; this cluster has %s", unknown.Node, strings.Join(unknown.Nodes, ", "))
 		}
 	}

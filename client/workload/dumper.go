@@ -310,8 +310,7 @@ func (w *dumper) onError(topic string, partition int32, offset int64, err error)
 		return
 	}
 	w.why, w.bad = err.Error(), ""
-	var damaged *client.CorruptError
-	if errors.As(err, &damaged) {
+	if damaged, is := errors.AsType[*client.CorruptError](err); is {
 		w.bad = damaged.Error()
 		w.h.Logf(engine.Warn, "final read of %s-%d at offset %d: %v", topic, partition, offset, err)
 	}

@@ -72,8 +72,7 @@ func closeAll(all [][]host.Listener) {
 
 // cause returns the error of the operating system without the context that package net adds.
 func cause(err error) error {
-	var op *net.OpError
-	if errors.As(err, &op) {
+	if op, is := errors.AsType[*net.OpError](err); is {
 		return op.Err
 	}
 	return err

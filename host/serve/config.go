@@ -217,8 +217,7 @@ func absolute(dirs string) (list []string, err error) {
 func splitAddr(addr string) (host string, port int, err error) {
 	host, p, err := net.SplitHostPort(addr)
 	if err != nil {
-		var ae *net.AddrError
-		if errors.As(err, &ae) {
+		if ae, is := errors.AsType[*net.AddrError](err); is {
 			err = errors.New(ae.Err)
 		}
 		return "", 0, fmt.Errorf("%q: %w; write host:port, as in 127.0.0.1:9092", addr, err)

@@ -13,8 +13,7 @@ import (
 
 // FlagError adds the correct flag or a valid value to the error for a wrong flag.
 func FlagError(cmd *cobra.Command, err error) error {
-	var unknown *pflag.NotExistError
-	if errors.As(err, &unknown) {
+	if unknown, is := errors.AsType[*pflag.NotExistError](err); is {
 		name := unknown.GetSpecifiedName()
 		if word := unknown.GetSpecifiedShortnames(); len(name) == 1 || word != "" {
 			if f := cmd.Flags().Lookup(strings.SplitN(word, "=", 2)[0]); f != nil {
@@ -29,8 +28,7 @@ func FlagError(cmd *cobra.Command, err error) error {
 		cmd.Flags().VisitAll(func(f *pflag.Flag) { known = append(known, "--"+f.Name) })
 		return input.Errorf("unknown flag --%s%s", name, DidYouMean("--"+name, known))
 	}
-	var wrong *pflag.InvalidValueError
-	if errors.As(err, &wrong) {
+	if wrong, is := errors.AsType[*pflag.InvalidValueError](err); is {
 		f := wrong.GetFlag()
 		return input.Errorf("--%s %q: write %s", f.Name, wrong.GetValue(), valueOf(f))
 	}

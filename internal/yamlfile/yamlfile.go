@@ -31,8 +31,7 @@ func errorAt(n *yaml.Node, format string, args ...any) error {
 
 // In adds the name of a file to an error. One with a line gets the form that editors can open.
 func In(file string, err error) error {
-	var e *Error
-	if errors.As(err, &e) {
+	if e, is := errors.AsType[*Error](err); is {
 		return fmt.Errorf("%s:%d: %s", file, max(e.Line, 1), e.Reason)
 	}
 	return fmt.Errorf("%s: %w", file, err)

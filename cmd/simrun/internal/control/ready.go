@@ -86,8 +86,7 @@ func (f *ReadyFile) Prepare() error {
 			err = os.Remove(f.draft())
 		}
 	}
-	var path *fs.PathError
-	if errors.As(err, &path) {
+	if path, is := errors.AsType[*fs.PathError](err); is {
 		return input.Errorf("--ready-file %s: %w", f.Path, path.Err)
 	}
 	return err
