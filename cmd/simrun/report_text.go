@@ -26,7 +26,7 @@ func show(out *cli.Screen, indent int, lines report.Lines) {
 		case l.Label != "":
 			out.Command(indent, l.Label, l.Text)
 		default:
-			fmt.Fprintln(out.W, strings.TrimSuffix(l.Text, "\n"))
+			fmt.Fprintln(out.W, l.Text)
 		}
 	}
 }

@@ -47,13 +47,13 @@ const (
 	Indented              // an event or a detail of the line above; it wraps beside its time
 )
 
-// Lines is a part of a report. Its methods skip empty texts.
+// Lines is a part of a report. Its methods skip empty texts, and drop the line break at the end of one.
 type Lines []Line
 
 func (l *Lines) add(style Style, label string, texts []string) {
 	for _, text := range texts {
 		if text != "" {
-			*l = append(*l, Line{Label: label, Text: text, Style: style})
+			*l = append(*l, Line{Label: label, Text: strings.TrimSuffix(text, "\n"), Style: style})
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"net"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -155,7 +156,7 @@ func TestAFailureNamesDeniedClients(t *testing.T) {
 	})
 	var fromChild testrun.Outcome
 	fromChild.Finish(o.Summary())
-	if got := fromChild.Access(); got != "access: shop got SASL_AUTHENTICATION_FAILED\n" {
+	if got := fromChild.Access(); !slices.Equal(got, []string{"shop got SASL_AUTHENTICATION_FAILED"}) {
 		t.Errorf("the report has %q", got)
 	}
 }

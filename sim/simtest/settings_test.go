@@ -43,7 +43,7 @@ func TestAFailureNamesTheSettingsThatItNeeds(t *testing.T) {
 		return sent.Err()
 	})
 	shrunk, _ := shrinkRun(t, r, a, o)
-	const want = "config: needed to reproduce this, but not necessarily wrong: max.message.bytes=100 of topic orders (default: 1048588)\n"
+	const want = "needed to reproduce this, but not necessarily wrong: max.message.bytes=100 of topic orders (default: 1048588)"
 	if got := r.Settings(shrunk); got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}

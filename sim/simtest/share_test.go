@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"trial/sim/internal/driver"
+	"trial/sim/internal/gotest"
 )
 
 // docs/reference/go.md links to this test.
@@ -48,7 +49,7 @@ func TestAFailureNamesTheRecordsThatAShareGroupSkipped(t *testing.T) {
 			c.RunFor(20 * time.Second)
 			return fmt.Errorf("it got %d", len(w.Records()))
 		})
-		report := r.Describe(a, &o, &o, driver.Shrinking{})
+		report := gotest.Text(r.Describe(a, &o, &o, driver.Shrinking{}))
 		if skips := groups == nil; strings.Contains(report, "it got 0") != skips || strings.Contains(report, "share.auto.offset.reset=earliest") != skips {
 			t.Errorf("with the groups %v:\n%s", groups, report)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/driver"
+	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
 )
 
@@ -48,7 +49,7 @@ func TestACheckThatFailsOnALostRecordShowsTheLossOnce(t *testing.T) {
 	cfg, program := storyConfig(NoFaults, "2"), crashAtFirstAck(effectWorker("1", false))
 	o, _ := runTold(t, cfg, 1, program)
 	r := newRunner(t.Name(), cfg, program)
-	report := r.Describe(testrun.Attempt{Plan: o.Result.Plan}, &o, &o, driver.Shrinking{})
+	report := gotest.Text(r.Describe(testrun.Attempt{Plan: o.Result.Plan}, &o, &o, driver.Shrinking{}))
 	for _, part := range []string{"cause: ", "unsafe: acks=1", " leader of partition orders-0"} {
 		if strings.Count(report, part) != 1 {
 			t.Errorf("want %q once in:\n%s", part, report)

@@ -7,6 +7,7 @@ import (
 
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/driver"
+	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
 )
 
@@ -31,7 +32,7 @@ func TestALossIsExpectedByItsCodeOrItsText(t *testing.T) {
 		[]Config{{WantCode: "lost"}, {WantCode: "acks-1"}, {WantFailure: "record is lost"}, {WantFailure: "unsafe: acks=1"},
 			{WantCode: "lost", WantFailure: "acks=1"}},
 		[]Config{{}, {WantFailure: "records are lost"}, {WantCode: "repeated"}, {WantCode: "acks"}, {WantCode: "lost", WantFailure: "acks=0"}, {WantCode: "acks-0", WantFailure: "acks=1"}})
-	if line := o.CodeLine(); !strings.Contains(line, " lost, acks-1 ") {
+	if line := o.CodeLine(); !strings.Contains(line, "lost, acks-1 ") {
 		t.Errorf("the report has %q", line)
 	}
 }
@@ -72,7 +73,7 @@ func TestWantFailureMatchesOnlyWhatTheReportPrints(t *testing.T) {
 	const hidden = "an event that only the HTML report has"
 	whole := o.Fails[0].Text + "\n  " + hidden
 	o.Briefs[whole], o.Fails[0].Text = o.Briefs[o.Fails[0].Text], whole
-	report := r.Describe(a, &o, &o, driver.Shrinking{})
+	report := gotest.Text(r.Describe(a, &o, &o, driver.Shrinking{}))
 	for line := range strings.SplitSeq(whole, "\n") {
 		if line = strings.TrimSpace(line); o.IsWanted(Config{WantFailure: line}.internal()) && !strings.Contains(report, line) {
 			t.Errorf("%q matches, but the report is:\n%s", line, report)

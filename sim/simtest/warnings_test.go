@@ -13,6 +13,7 @@ import (
 	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/internal/driver"
+	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
 )
 
@@ -62,7 +63,7 @@ func TestAReportShowsEachFaultOnce(t *testing.T) {
 	if o.Key() == "" {
 		t.Fatal("no record was lost")
 	}
-	text := r.Describe(a, &o, &o, driver.Shrinking{})
+	text := gotest.Text(r.Describe(a, &o, &o, driver.Shrinking{}))
 	if strings.Count(text, "app-1 is killed") != 1 || strings.Count(text, "n2 is frozen") != 1 {
 		t.Error(text)
 	}

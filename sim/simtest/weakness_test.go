@@ -11,6 +11,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/driver"
+	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
 )
 
@@ -236,7 +237,7 @@ func TestOnlyFailuresInsideTheRangeOfAWeaknessNameIt(t *testing.T) {
 			if len(got) == 0 {
 				t.Fatal("no check has failed")
 			}
-			report := r.Describe(a, &o, &o, driver.Shrinking{})
+			report := gotest.Text(r.Describe(a, &o, &o, driver.Shrinking{}))
 			if strings.Join(got, " ") != x.want || !strings.Contains(report, string(weakness.MissingMarker)) || !slices.Contains(o.Weaknesses, weakness.MissingMarker) {
 				t.Errorf("got %q, want %q:\n%s", got, x.want, report)
 			}

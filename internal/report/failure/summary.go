@@ -153,7 +153,7 @@ func (s *Summary) Lines(verbose bool) (l report.Lines) {
 		table += fmt.Sprintf("  %-4s %5d %6d  %s (seed %s)\n", r.Rule, r.Runs, r.Times, r.Example, r.Seed)
 	}
 	if verbose && names != nil {
-		l.AddVerbatim("", "differences from Kafka, which fail no run:\n"+strings.TrimSuffix(table, "\n"))
+		l.AddVerbatim("", "differences from Kafka, which fail no run:\n"+table)
 	} else {
 		l.Add("differences from Kafka (not failures)", strings.Join(names, "; "))
 	}

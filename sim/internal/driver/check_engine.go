@@ -12,6 +12,7 @@ import (
 	"trial/internal/escape"
 	"trial/internal/report"
 	reports "trial/internal/report/failure"
+	"trial/internal/service/baseline"
 	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
@@ -47,7 +48,7 @@ func CheckEngine(t *testing.T, cfg testconfig.Config, scenarios []string) {
 	c.Search.Executor, c.Search.Observer = c, c
 	c.RunAll()
 	c.found = reportFeatures(t, cfg, e) || c.found
-	t.Log(escape.Text(c.summary.Lines(true).Text(report.Layout{}) + testrun.EngineLimits(e, c.notes)))
+	t.Log(gotest.Text(append(c.summary.Lines(true), testrun.EngineLimits(e, c.notes)...)))
 	if cfg.ExpectsFailure() && !c.found && !t.Failed() {
 		t.Error(cfg.NotFoundText())
 	}
@@ -124,12 +125,12 @@ func (c *engineCheck) tellRun(o *search.Outcome) {
 		t.Log("the wanted failure: ", escape.Text(res.Sentence()))
 		c.found = true
 	default:
-		t.Error(escape.Text(c.tell(t, in, res)))
+		t.Error(gotest.Text(c.tell(t, in, res)))
 	}
 }
 
 // tell shrinks and stores a failure, and returns its report.
-func (c *engineCheck) tell(t *testing.T, in Input, res run.Result) string {
+func (c *engineCheck) tell(t *testing.T, in Input, res run.Result) (l report.Lines) {
 	t.Helper()
 	o := reports.Options{Runs: c.Config.ShrinkRuns}
 	if in.final || o.Runs < 0 {
@@ -146,29 +147,36 @@ func (c *engineCheck) tell(t *testing.T, in Input, res run.Result) string {
 		defer gotest.Announce(t, res.Sentence(), c.Line(gotest.SeedVariable(in.Plan.Seed)))()
 	}
 	found := reports.Shrink(res, o)
-	text := found.Brief()
 	if testing.Verbose() {
-		text = found.Text()
+		l.Add("", found.Text())
+	} else {
+		l.Add("", found.Brief())
 	}
 	if mayStore {
 		in.stored = c.RegressionCases().Keep(t, in.Plan.Seed, found.PlanFile())
 	}
 	if in.stored != "" {
-		text += gotest.KeptLine(in.stored)
 		in.replay = gotest.EnvPlan + "=" + scenario.ShellWord(filepath.ToSlash(in.stored))
 	}
-	text += "replay: " + c.Line(cmp.Or(in.replay, gotest.SeedVariable(in.Plan.Seed)))
+	l.Add("kept", gotest.Kept(in.stored))
+	l.Add("replay", c.Line(cmp.Or(in.replay, gotest.SeedVariable(in.Plan.Seed))))
+	if gotest.KeepsArtifacts() {
+		if err := reports.WriteLogs(t.ArtifactDir(), &found.Result); err != nil {
+			t.Errorf("cannot write the logs: %v", err)
+		}
+		l.Add("logs", t.ArtifactDir())
+	}
+	return append(l, offerLines(t, found.Offer, "the nodes' logs, and ")...)
+}
+
+// offerLines saves the file for simrun accept, and returns the line about it. also names the other artifacts of the failure.
+func offerLines(t *testing.T, offer func(dir string) (string, error), also string) (l report.Lines) {
 	if !gotest.KeepsArtifacts() {
-		return text + "\nhint:   add -artifacts for the nodes' logs, and a command that accepts this as a known failure"
+		l.Add("hint", "add -artifacts for "+also+"a command that accepts this as a known failure")
+	} else if file, err := offer(t.ArtifactDir()); err != nil {
+		l.Add("", "cannot write the file for simrun accept: "+err.Error())
+	} else if file != "" {
+		l.Add("accept", "simrun accept "+scenario.ShellWord(file)+" "+baseline.ReasonPlaceholder)
 	}
-	dir := t.ArtifactDir()
-	offer, err := found.Offer(dir)
-	err = cmp.Or(err, reports.WriteLogs(dir, &found.Result))
-	if err != nil {
-		t.Errorf("cannot write the artifacts: %v", err)
-	}
-	if offer != "" {
-		text += "\naccept: simrun accept " + scenario.ShellWord(offer) + " REASON"
-	}
-	return text + "\nlogs:   " + dir
+	return l
 }

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"trial/internal/escape"
+	"trial/internal/report"
 	reports "trial/internal/report/failure"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/scenario"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testconfig"
 )
@@ -23,20 +23,8 @@ func reportFeatures(t *testing.T, c testconfig.Config, e *plan.Engine) (wanted b
 			t.Log("the wanted failure: ", escape.Text(f.Reason))
 			wanted = true
 		} else {
-			t.Error(escape.Text(f.Reason + "\n" + offerFeature(t, f)))
+			t.Error(gotest.Text(append(report.Lines{{Text: f.Reason}}, offerLines(t, f.Offer, "")...)))
 		}
 	}
 	return wanted
-}
-
-// offerFeature saves the file for simrun accept, and returns the line about it.
-func offerFeature(t *testing.T, f reports.Feature) string {
-	if !gotest.KeepsArtifacts() {
-		return "hint:   add -artifacts for a command that accepts this as a known failure"
-	}
-	file, err := f.Offer(t.ArtifactDir())
-	if err != nil {
-		return "cannot write the artifacts: " + err.Error()
-	}
-	return "accept: simrun accept " + scenario.ShellWord(file) + " REASON"
 }

@@ -29,8 +29,8 @@ func (x *Executor) Conclude() {
 	}
 	x.printIgnored(t)
 	if (t.Failed() || testconfig.IsTiny(x.Config.FaultsFor, 0)) && !x.toldTiny { // a pass without faults would mislead, too
-		if notes := x.durationNotes(x.tiny); notes != "" {
-			t.Log(strings.TrimSpace(notes))
+		if notes := x.durationNotes(x.tiny); notes != nil {
+			t.Log(gotest.Text(notes))
 		}
 	}
 	x.writeOffers()

@@ -244,7 +244,7 @@ func (r *Runner) onlyOnce(a testrun.Attempt) property.Outcome {
 	o := r.once(r.Case.Test, a)
 	out := property.Outcome{Ran: r.Case.Begin != nil, Draws: o.Drawn.Draws, Panic: o.Panicked, Failed: o.Key() != ""}
 	if out.Empty = o.Skipped || !out.Failed && o.LacksRecords(); out.Failed {
-		out.Text = escape.Text(r.Describe(a, &o, &o, Shrinking{}))
+		out.Text = gotest.Text(r.Describe(a, &o, &o, Shrinking{}))
 	} else if !o.Skipped {
 		r.Passed(r.Case.Test, a, &o)
 	}

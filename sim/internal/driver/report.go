@@ -3,7 +3,6 @@ package driver
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -13,8 +12,8 @@ import (
 	"time"
 
 	"trial/internal/atomicfile"
-	"trial/internal/escape"
 	"trial/internal/phrase"
+	"trial/internal/report"
 	"trial/internal/report/overview"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
@@ -58,85 +57,76 @@ func (r *Runner) runForReport(t testing.TB, in Input) testrun.Outcome {
 // report prints a failure: the verdict, the faults that are needed, the command that replays it, and the paths of plan and trace.
 func (r *Runner) report(t testing.TB, in Input, o, was *testrun.Outcome, how Shrinking) {
 	t.Helper()
-	a, replay := in.Attempt, cmp.Or(in.replay, in.Variables())
-	name := filepath.Join(t.ArtifactDir(), plan.SeedString(a.Plan.Seed))
-	var b strings.Builder
-	b.WriteString(r.Describe(a, o, was, how))
+	name := filepath.Join(t.ArtifactDir(), plan.SeedString(in.Plan.Seed))
+	l := r.Describe(in.Attempt, o, was, how)
 	if in.isVariant {
-		b.WriteString("from:   the regression case " + in.stored + " passes, but this variant of its faults fails\n")
-	} else if in.stored != "" {
-		b.WriteString(gotest.KeptLine(in.stored))
+		l.Add("from", "the regression case "+in.stored+" passes, but this variant of its faults fails")
+	} else {
+		l.Add("kept", gotest.Kept(in.stored))
 	}
 	if r.Config.Live && !r.procs.Deterministic() {
-		b.WriteString("note:   without the deterministic runtime, the replay injects the same faults, but the clients may behave differently\n")
+		l.Add("note", "without the deterministic runtime, the replay injects the same faults, but the clients may behave differently")
 	}
-	b.WriteString("replay: " + r.Line(replay))
-	story := escape.Text(b.String())
-	if err := atomicfile.Save(name+".plan", []byte(a.Text(story))); err != nil {
+	l.Add("replay", r.Line(cmp.Or(in.replay, in.Variables())))
+	if err := atomicfile.Save(name+".plan", []byte(in.Attempt.Text(gotest.Text(l)))); err != nil {
 		t.Errorf("cannot write the plan: %v", err)
 	}
 	if err := r.keepOutput(name, o); err != nil {
 		t.Errorf("cannot write the output: %v", err)
 	}
-	if !gotest.KeepsArtifacts() {
-		t.Errorf("%s\nhint:   add -artifacts for an HTML report, the trace, and a command that accepts this as a known failure", story)
-		return
+	if page := filepath.Join(t.ArtifactDir(), PageName); gotest.KeepsArtifacts() {
+		r.showFailure(in, o, overview.Failed, page)
+		l.Add("or", r.Line(gotest.EnvPlan+"="+name+".plan"))
+		if l.Add("trace", name+".trace"); exists(page) {
+			l.Add("see", page)
+		}
+	} else {
+		l.Add("hint", "add -artifacts for an HTML report, the trace, and a command that accepts this as a known failure")
 	}
-	r.showFailure(in, o, overview.Failed, filepath.Join(filepath.Dir(name), PageName))
-	files := "\ntrace:  " + name + ".trace"
-	if page := filepath.Join(filepath.Dir(name), PageName); exists(page) {
-		files += "\nsee:    " + page
-	}
-	t.Errorf("%s\nor:     %s%s", story, r.Line(gotest.EnvPlan+"="+name+".plan"), files)
+	t.Error(gotest.Text(l))
 }
 
 // Describe returns what has failed in an outcome, and under which faults. was is the outcome before shrinking.
-func (r *Runner) Describe(a testrun.Attempt, o, was *testrun.Outcome, how Shrinking) string {
-	var b strings.Builder
+func (r *Runner) Describe(a testrun.Attempt, o, was *testrun.Outcome, how Shrinking) (l report.Lines) {
 	r.Ignored.addRun(&a.Plan, o)
-	fmt.Fprintf(&b, "%v\n", o.Printed(0))
-	for _, l := range o.Stack {
-		b.WriteString("  " + l + "\n")
-	}
+	l.Add("", o.Printed(0).String())
+	l.AddIndented(o.Stack...)
 	if o.Key() == testrun.LosslessKey {
-		b.WriteString(o.Story)
+		l.Add("", o.Story)
 	}
 	for i := 1; i < len(o.Fails); i++ {
 		if o.FollowsLoss(i) { // it has no time of its own
-			fmt.Fprintf(&b, "also:   %s\n", o.Printed(i).Text)
+			l.Add("also", o.Printed(i).Text)
 		} else {
-			fmt.Fprintf(&b, "also:   %v\n", o.Printed(i))
+			l.Add("also", o.Printed(i).String())
 		}
 	}
 	if o.Key() != testrun.LosslessKey && !o.RepeatsLoss() {
-		b.WriteString(o.Story)
+		l.Add("", o.Story)
 	}
-	for _, l := range o.SkippedShares {
-		b.WriteString("note:   " + l + " in Config.Groups\n")
+	for _, text := range o.SkippedShares {
+		l.Add("note", text+" in Config.Groups")
 	}
-	b.WriteString(r.durationNotes(o.TinyDurations))
+	l = append(l, r.durationNotes(o.TinyDurations)...)
 	if len(o.Outside) > 0 {
-		b.WriteString("note:   " + o.RealServers() + "\n")
+		l.Add("note", o.RealServers())
 	}
-	b.WriteString(o.ClockNotes())
-	b.WriteString(o.Access())
-	b.WriteString(o.FaultsExcept(len(was.Struck()), how.Runs, o.FaultsInEvents()))
-	b.WriteString(o.Reduced(a.Sizes))
-	b.WriteString(o.CodeLine())
-	b.WriteString(how.Note)
+	l = append(l, o.ClockNotes()...)
+	l.Add("access", o.Access()...)
+	l.Add("", o.FaultsExcept(len(was.Struck()), how.Runs, o.FaultsInEvents()))
+	l.Add("shrunk", o.Reduced(a.Sizes))
+	l.Add("codes", o.CodeLine())
+	l.Add("note", how.Note)
 	if numbers := a.Round.Numbers(); numbers != "" && !a.Round.StartsEmpty() {
-		b.WriteString("config: this run used " + numbers + "; to prevent that, set these numbers in the Config\n")
+		l.Add("config", "this run used "+numbers+"; to prevent that, set these numbers in the Config")
 	}
-	b.WriteString(r.Settings(a))
-	b.WriteString(testrun.EngineLimits(a.Plan.Engine, o.Result.Notes))
-	unseen := xslices.Filter(o.Ends, func(l string) bool { return !ShowsEvent(b.String(), l) })
-	for _, l := range slices.Concat(unseen, o.Lines) {
-		b.WriteString("log:    " + l + "\n")
-	}
-	for _, l := range o.Output[max(0, len(o.Output)-testrun.FewLines):] {
-		b.WriteString("output: " + l + "\n")
-	}
-	return b.String()
+	l.Add("config", r.Settings(a))
+	l = append(l, testrun.EngineLimits(a.Plan.Engine, o.Result.Notes)...)
+	shown := l.Text(report.Layout{})
+	l.Add("log", xslices.Filter(o.Ends, func(line string) bool { return !ShowsEvent(shown, line) })...)
+	l.Add("log", o.Lines...)
+	l.Add("output", o.Output[max(0, len(o.Output)-testrun.FewLines):]...)
+	return l
 }
 
 // files returns the artifacts of a failed run, in the folder that go test gives to the test.
@@ -177,31 +167,29 @@ const PageName = "timeline.html"
 func count(n int, what string) string { return phrase.Count(n, what) }
 
 // ShowsEvent reports whether a report has an event with the time and the text of a log line. Events pad their times with zeros.
-func ShowsEvent(report, line string) bool {
+func ShowsEvent(shown, line string) bool {
 	when, text, _ := strings.Cut(line, "  ")
 	at, err := time.ParseDuration(when)
-	return err == nil && strings.Contains(report, " "+promise.When(at)+"  "+text+"\n")
+	return err == nil && strings.Contains(shown, " "+promise.When(at)+"  "+text+"\n")
 }
 
 // durationNotes returns the lines of a report about the tiny durations of the config and of some clients.
-func (r *Runner) durationNotes(ofClients []string) (text string) {
-	for _, sentence := range slices.Concat(r.Config.TinyDurations(), ofClients) {
-		text += "note:   " + sentence + "\n"
-		r.toldTiny = true
-	}
-	return text
+func (r *Runner) durationNotes(ofClients []string) (l report.Lines) {
+	l.Add("note", slices.Concat(r.Config.TinyDurations(), ofClients)...)
+	r.toldTiny = r.toldTiny || len(l) > 0
+	return l
 }
 
 // Settings lists the non-default settings that a failure needs. If those are not known, Live lists all. Run may have many
 // random ones, and lists none.
 func (r *Runner) Settings(a testrun.Attempt) string {
-	all, head := r.Config.Differences(&a.Plan), "config: this run used "
+	all, head := r.Config.Differences(&a.Plan), "this run used "
 	if a.Needs != nil {
 		all = slices.DeleteFunc(all, func(s rounds.Difference) bool { return !slices.Contains(a.Needs, s.Name()) })
-		head = "config: needed to reproduce this, but not necessarily wrong: "
+		head = "needed to reproduce this, but not necessarily wrong: "
 	}
 	if len(all) == 0 || a.Needs == nil && !r.Config.Live {
 		return ""
 	}
-	return head + strings.Join(xslices.Map(all, rounds.Difference.String), ", ") + "\n"
+	return head + strings.Join(xslices.Map(all, rounds.Difference.String), ", ")
 }

@@ -6,7 +6,6 @@ import (
 	"os"
 	"testing"
 
-	"trial/internal/escape"
 	"trial/sim/internal/child"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
@@ -86,7 +85,7 @@ func (r *Runner) here(t testing.TB, a testrun.Attempt) (o testrun.Outcome) {
 	h, hasEnded := testrun.Hooks{Done: func(done testrun.Outcome) { o = done }}, false
 	defer func() {
 		if !hasEnded && o.Key() != "" { // a bubble panics if goroutines of the run are left
-			t.Error(escape.Text(r.Describe(a, &o, &o, Shrinking{})))
+			t.Error(gotest.Text(r.Describe(a, &o, &o, Shrinking{})))
 		}
 	}()
 	if a.Files.Trace != "" {

@@ -100,14 +100,14 @@ func (x *Executor) shrinkFrom(found *search.Outcome, start testrun.Attempt) (tes
 		reduce(unlimited, func() { small.Needs = s.needs() })
 	}
 	if s.Interrupted {
-		return run.In.Attempt, Shrinking{-1, "note:   go test's -timeout interrupted shrinking\n"}
+		return run.In.Attempt, Shrinking{-1, "go test's -timeout interrupted shrinking"}
 	}
 	return small, how
 }
 
 // limitNote returns the line for a limit of the Config that has ended the shrinking, or "".
 func (s *shrinker) limitNote() string {
-	const reached = "note:   shrinking stopped at its limit of %v; fewer faults may fail, too\n"
+	const reached = "shrinking stopped at its limit of %v; fewer faults may fail, too"
 	switch {
 	case !s.Reached || s.r.Config.Minimizes:
 		return ""

@@ -45,7 +45,7 @@ func TestLikelyFaultsAreTriedFirst(t *testing.T) {
 func TestReducedSizesAreReported(t *testing.T) {
 	o := &testrun.Outcome{}
 	o.Script.Sizes = []testrun.Size{{What: "replicas payments", N: 3}, {What: "count 1", N: 400}, {What: "count 2", N: 5}}
-	want := "shrunk: the replay uses 1 instance of payments instead of 3, Count(400) = 50\n"
+	want := "the replay uses 1 instance of payments instead of 3, Count(400) = 50"
 	if got := o.Reduced([]testrun.Size{{What: "count 1", N: 50}, {What: "replicas payments", N: 1}}); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -181,7 +181,7 @@ func (r *Runner) announce(t testing.TB, in *Input, o *testrun.Outcome) (reported
 	if in.final || !r.repeats() || o.EndsTest() { // it is neither shrunk nor new
 		return func() {}
 	}
-	report, replay := r.Describe(in.Attempt, o, o, Shrinking{}), r.replayLine(*in)
+	l, replay := r.Describe(in.Attempt, o, o, Shrinking{}), r.replayLine(*in)
 	if in.stored == "" && len(in.Plan.Faults) > testrun.FewFaults && r.InputOf(in.Plan.Seed).Shrunk() == in.Shrunk() {
 		replay = r.Line(gotest.SeedVariable(in.Plan.Seed)) // shorter, and it shrinks the failure
 	}
@@ -190,10 +190,10 @@ func (r *Runner) announce(t testing.TB, in *Input, o *testrun.Outcome) (reported
 		named.Plan.Faults = o.Script.ByName(named.Plan.Faults)
 		in.stored = r.RegressionCases().KeepUnshrunk(in.Plan.Seed, r.CaseText(named))
 	}
-	if in.stored != "" && !in.isVariant {
-		report += gotest.KeptLine(in.stored)
+	if !in.isVariant {
+		l.Add("kept", gotest.Kept(in.stored))
 	}
-	return gotest.Announce(t, report, replay)
+	return gotest.Announce(t, gotest.Text(l), replay)
 }
 
 // absentInstance returns an instance that the faults of a complete run name, but the test hasn't started, or "".

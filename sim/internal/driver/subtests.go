@@ -8,12 +8,14 @@ import (
 	"testing"
 
 	"trial/internal/escape"
+	"trial/internal/report"
 	"trial/internal/report/overview"
 	"trial/internal/service"
 	"trial/internal/service/baseline"
 	"trial/internal/service/exits"
 	"trial/internal/service/search"
 	"trial/internal/xslices"
+	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
 )
 
@@ -92,14 +94,14 @@ func (x *Executor) tellRun(judged *search.Outcome) {
 	case judged.Result == search.Interrupted:
 		x.skip = testrun.TooLong
 		if o.Key() == testrun.TimedOut {
-			x.lastWords = cmp.Or(x.lastWords, in.name+": "+x.Describe(in.Attempt, o, o, Shrinking{})+"replay: "+x.replayLine(in))
+			x.lastWords = cmp.Or(x.lastWords, in.name+": "+gotest.Text(x.Describe(in.Attempt, o, o, Shrinking{}))+"\nreplay: "+x.replayLine(in))
 		}
 	case judged.Result == search.Pass && x.Search.Replays && run.absentInstance() != "":
 		t.Error(escape.Text(fmt.Sprintf("a fault names %s, but the test's instances are %q", run.absentInstance(), run.Instances)))
 	case judged.Result == search.Pass:
 		x.tellPass(judged)
 	case run.Differs != "":
-		t.Error(escape.Text(run.Differs + "\n" + run.ClockNotes() + "replay: " + x.replayLine(in)))
+		t.Error(escape.Text(run.Differs + "\n" + run.ClockNotes().Text(report.Layout{}) + "replay: " + x.replayLine(in)))
 		if o.Key() != "" && x.Config.Live {
 			x.report(t, in, x.rerunForReport(t, in, nil, o), o, Shrinking{Runs: -1})
 		}

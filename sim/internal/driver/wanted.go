@@ -3,9 +3,9 @@ package driver
 import (
 	"testing"
 
-	"trial/internal/escape"
 	"trial/internal/report/overview"
 	"trial/internal/service/search"
+	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
 )
 
@@ -29,9 +29,10 @@ func (x *Executor) tellWanted(judged *search.Outcome) {
 	if o.Key() == testrun.LosslessKey && !x.Config.Live && testing.Verbose() { // only a recorded run has a story
 		o.Story = x.Traced(t, in.Attempt, testrun.Artifacts{Story: true}).Story
 	}
-	text := "the wanted failure: " + x.Describe(in.Attempt, o, o, Shrinking{})
+	l := x.Describe(in.Attempt, o, o, Shrinking{})
 	if in.stored != "" {
-		text += "kept:   " + in.stored + " is a regression case; commit it with the test\n"
+		l.Add("kept", in.stored+" is a regression case; commit it with the test")
 	}
-	t.Log(escape.Text(text + "replay: " + x.replayLine(in)))
+	l.Add("replay", x.replayLine(in))
+	t.Log("the wanted failure: " + gotest.Text(l))
 }

@@ -122,9 +122,12 @@ func Unusable(file string, err error) error {
 	return fmt.Errorf("cannot run the regression case %s; fix or delete it: %w", file, err)
 }
 
-// KeptLine returns the line of a failure report that names its regression case.
-func KeptLine(file string) string {
-	return "kept:   " + file + " is a regression case; commit it with the fix\n"
+// Kept returns the text of the line "kept:" in a failure report. It is "" without a regression case.
+func Kept(file string) string {
+	if file == "" {
+		return ""
+	}
+	return file + " is a regression case; commit it with the fix"
 }
 
 // Comment returns a text as comment lines of a plan file.

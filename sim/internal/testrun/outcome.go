@@ -8,6 +8,7 @@ import (
 
 	"trial/engine/kafka/weakness"
 	"trial/faults"
+	"trial/internal/report"
 	"trial/internal/report/explain"
 	"trial/internal/report/overview"
 	"trial/internal/service"
@@ -198,7 +199,7 @@ func Differ(a, b *Outcome) string {
 	if sameEvents && a.Key() == b.Key() && slices.Equal(a.Script.Calls, b.Script.Calls) {
 		return ""
 	}
-	s := EngineLimits(a.Result.Plan.Engine, a.Result.Notes) + "the test is not deterministic: two runs with one seed differ, so a failure cannot be replayed"
+	s := EngineLimits(a.Result.Plan.Engine, a.Result.Notes).Text(report.Layout{}) + "the test is not deterministic: two runs with one seed differ, so a failure cannot be replayed"
 	n := 0
 	for n < len(a.Script.Calls) && n < len(b.Script.Calls) && a.Script.Calls[n] == b.Script.Calls[n] {
 		n++

@@ -12,6 +12,7 @@ import (
 	"trial/clock"
 	"trial/internal/escape"
 	"trial/internal/phrase"
+	"trial/internal/report"
 	"trial/internal/report/explain"
 	"trial/internal/service/promise"
 	"trial/internal/verdict"
@@ -21,16 +22,12 @@ import (
 )
 
 // EngineLimits returns the lines that say what a run on another engine does not show.
-func EngineLimits(e *plan.Engine, notes []string) string {
-	if e == nil {
-		return ""
+func EngineLimits(e *plan.Engine, notes []string) (l report.Lines) {
+	if e != nil {
+		l.Add("engine", e.Name+", on which these invariants are not checked: "+phrase.Ranges(run.Unchecked(e)))
+		l.Add("note", notes...)
 	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "engine: %s, on which these invariants are not checked: %s\n", e.Name, phrase.Ranges(run.Unchecked(e)))
-	for _, note := range notes {
-		b.WriteString("note:   " + note + "\n")
-	}
-	return b.String()
+	return l
 }
 
 // Printed returns the failure with an index as go test prints it. Config.WantFailure matches this text.
@@ -67,7 +64,7 @@ func (o *Outcome) PassText() string {
 	virtual := Millis(clock.Instant(o.Result.Virtual))
 	last := fmt.Sprintf("pass: %d records written, %v, %s of virtual time, hash %#016x", o.Written, o.Script.Tally, virtual, o.Result.Hash)
 	if !o.Live {
-		last = EngineLimits(o.Result.Plan.Engine, o.Result.Notes) +
+		last = EngineLimits(o.Result.Plan.Engine, o.Result.Notes).Text(report.Layout{}) +
 			fmt.Sprintf("pass: %d records acknowledged, %d delivered, %v, %v of virtual time", o.Result.Acked, o.Result.Delivered, o.Script.Tally, virtual)
 	}
 	return escape.Text(strings.Join(slices.Concat(o.Lines, o.Output, []string{last}), "\n"))
@@ -97,7 +94,7 @@ func (o *Outcome) CodeLine() string {
 	if codes == nil {
 		return ""
 	}
-	return "codes:  " + strings.Join(codes, ", ") + " (set Config.WantCode to expect this failure)\n"
+	return strings.Join(codes, ", ") + " (set Config.WantCode to expect this failure)"
 }
 
 // Faults counts and lists the faults of a failure. used counts the runs of shrinking, or is -1 without it.
@@ -149,7 +146,7 @@ func (o *Outcome) Reduced(sizes []Size) string {
 	if len(all) == 0 {
 		return ""
 	}
-	return "shrunk: the replay uses " + strings.Join(all, ", ") + "\n"
+	return "the replay uses " + strings.Join(all, ", ")
 }
 
 // FewFaults is the number of faults that are printed even if they were not shrunk.
@@ -158,22 +155,17 @@ const FewFaults = 3
 // FewLines is the number of lines of the service's output in a report.
 const FewLines = 10
 
-// Access lists the same clients in the report of a failure, unless its message has them.
-func (o *Outcome) Access() (text string) {
-	for _, r := range o.Result.Restricted {
-		if !strings.Contains(o.Fails[0].Text, r.String()) {
-			text += "access: " + r.String() + "\n"
-		}
-	}
-	return text
+// Access lists the clients that were denied or throttled, unless the message of the failure has them.
+func (o *Outcome) Access() []string {
+	return xslices.Filter(xslices.Map(o.Result.Restricted, run.Restriction.String), func(text string) bool { return !strings.Contains(o.Fails[0].Text, text) })
 }
 
-// ClockNotes returns the lines of a failure's report about such a call.
-func (o *Outcome) ClockNotes() (text string) {
+// ClockNotes returns the notes of a failure's report about calls that got real time.
+func (o *Outcome) ClockNotes() (l report.Lines) {
 	for _, gap := range xslices.Filter(o.Gaps, func(s verdict.Shortfall) bool { return s.Subject == RealClock }) {
-		text += "note:   this may be the cause: " + gap.Text + "\n"
+		l.Add("note", "this may be the cause: "+gap.Text)
 	}
-	return text
+	return l
 }
 
 // RealServers names the real servers that the run has used.

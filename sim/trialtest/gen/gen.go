@@ -14,10 +14,11 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/internal/escape"
+	"trial/sim/internal/gotest"
 	"trial/sim/trialrun"
 	"trial/sim/trialtest"
+	"trial/sim/trialtest/internal/describe"
 	"trial/sim/trialtest/internal/guided"
-	"trial/sim/trialtest/internal/report"
 )
 
 // Run runs a system once, with a seed and up to eight faults that rapid draws. Draw your own parameters before the call, to build
@@ -43,6 +44,6 @@ func Run(t *rapid.T, cfg trialtest.Config, sys *trialrun.System) {
 		cfg.Each(&r)
 	}
 	if r.Failed() {
-		t.Fatal(escape.Text(report.Of(&r, "")))
+		t.Fatal(gotest.Text(describe.Of(&r, "")))
 	}
 }

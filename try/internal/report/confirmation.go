@@ -125,5 +125,5 @@ func (r *Report) confirmationsText() string {
 	if slices.ContainsFunc(r.Confirmations, func(c Confirmation) bool { return c.Result == DidNotOccur }) && r.Verdict == Fail {
 		b.WriteString("  Each environment has its own timing, so a failure that depends on a race may not reproduce there.\n")
 	}
-	return strings.TrimSuffix(b.String(), "\n")
+	return b.String()
 }
