@@ -149,7 +149,7 @@ func (t *tryCommand) offerShortfalls(rep *report.Report) {
 	if isReplay && !rep.Strict {
 		return
 	}
-	offered := rep.OfferShortfalls(t.Name)
+	offered := rep.OfferGaps(t.Name)
 	if offered && !isReplay {
 		rep.OfferAll(t.Shard, t.KeepGoing)
 	}

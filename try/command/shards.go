@@ -17,7 +17,6 @@ import (
 	"trial/internal/cli"
 	"trial/internal/escape"
 	"trial/internal/input"
-	"trial/internal/service/baseline"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/try/internal/report"
@@ -116,10 +115,7 @@ type collected struct {
 func (s *Shards) Print(out io.Writer) (err error) {
 	all := collected{Trials: s.Trials(s.Verbose)}
 	for i, t := range all.Trials {
-		offered := t.OfferMerged(t.Trial, report.Options{Artifacts: s.folder(i), Line: report.Line{Command: cli.Command("simrun try")}})
-		if offered && (t.KeptGoing || t.Strict) { // the command of one shard has only its own situations
-			t.AcceptAll = cli.Command("simrun accept") + " " + escape.ShellLine([]string{s.folder(i), baseline.ReasonPlaceholder})
-		}
+		t.OfferMerged(t.Trial, report.Options{Artifacts: s.folder(i), Line: report.Line{Command: cli.Command("simrun try")}})
 	}
 	unwritten := s.writePages(all.Trials)
 	passed := xslices.Count(all.Trials, func(t shard.Trial) bool { return t.Verdict == report.Pass })

@@ -16,8 +16,9 @@ const (
 	hanging = `{"verdict":"fail","failure":"lost","hash":"1","others":[{"failure":"hangs","stacks":["close"],"hash":"2"}],
 		"runs":[{"rounds":1,"situation":"kill","failed":true,"hash":"1"},{"rounds":1,"situation":"cut","failed":true,"hash":"2"}],
 		"situations":[{"name":"kill"},{"name":"cut"}]}`
-	hangingStop = `{"verdict":"pass","warnings":["stop: hangs\n close"],"runs":[{"rounds":1,"situation":"stop"}],"situations":[{"name":"stop"}]}`
-	hangingOdd  = `{"verdict":"pass","situations":[{"name":"tombstone","why":"hangs","story":"close","replay":"simrun try"}]}`
+	hangingStop = `{"verdict":"pass","remarks":[{"level":"warning","scenario":"stop","text":"stop: hangs","details":["close"]}],"runs":[{"rounds":1,"situation":"stop"}],"situations":[{"name":"stop"}]}`
+	hangingOdd  = `{"verdict":"pass","situations":[{"name":"tombstone","why":"hangs","story":"close","replay":"simrun try"}],
+		"remarks":[{"level":"warning","scenario":"tombstone","replay":"simrun try"}]}`
 )
 
 func writeTable(t *testing.T, root, table string) {
@@ -107,9 +108,9 @@ func TestASymptomMatchesCodesWhateverTheWording(t *testing.T) {
 		lost = `{"verdict":"fail","failure":"words","runs":[{"rounds":1,"situation":"kill","failed":true}],"situations":[{"name":"kill"}],
 			"broken":{"kind":"lost","code":"stalled","facts":[{"code":"no-progress"}],
 			"events":[{"kind":"fault","fault":"kill n1"},{"kind":"error","api":"Heartbeat","count":3}]}}`
-		stop = `{"verdict":"pass","warnings":["its title: words\n close"],"runs":[{"rounds":1,"situation":"stop"}],"situations":[{"name":"stop"}],
+		stop = `{"verdict":"pass","runs":[{"rounds":1,"situation":"stop"}],"situations":[{"name":"stop"}],
 			"remarks":[{"level":"warning","code":"exit","text":"other words"},
-			{"level":"warning","code":"hanging-stop","scenario":"stop","text":"its title: words"}]}`
+			{"level":"warning","code":"hanging-stop","scenario":"stop","text":"its title: words","details":["close"]}]}`
 		advisory = `{"verdict":"pass","situations":[{"name":"odd","why":"words","replay":"simrun try"}],
 			"remarks":[{"level":"warning","code":"lost","scenario":"odd","replay":"simrun try","facts":[{"code":"commit-then-stall"}]}]}`
 	)
@@ -117,7 +118,7 @@ func TestASymptomMatchesCodesWhateverTheWording(t *testing.T) {
 		{lost, `^<lost> <stall> <stalled> <no-progress> <fault kill n1> <error Heartbeat 3>\nwords`, "found", "kill"},
 		{lost, "<repeated>", "missed", ""},
 		{stop, "<hanging-stop> <stall>.*close", "warned", "stop"},
-		{stop, "<exit>", "missed", ""},
+		{stop, "<exit>.*close", "missed", ""},
 		{advisory, "<lost> <stall>", "warned", "odd"},
 	} {
 		root := printing(t, c.report, passing)

@@ -5,8 +5,7 @@ import (
 	"strings"
 )
 
-// report has the keys that the board reads from simrun try --json. It reads those of earlier releases, too, but these
-// have no codes for the tags of a symptom.
+// report has the keys that the board reads from simrun try --json.
 type report struct {
 	Verdict, Headline string
 	Shortfalls        []string
@@ -14,11 +13,11 @@ type report struct {
 	Runs              []trialRun
 	BudgetEnded       bool
 
-	Broken                   breach
-	Remarks                  []remark
-	Failure, Hash            string
-	Output, Stacks, Warnings []string
-	Others                   []report // the further mistakes of --keep-going
+	Broken         breach
+	Remarks        []remark
+	Failure, Hash  string
+	Output, Stacks []string
+	Others         []report // the further mistakes of --keep-going
 }
 
 type situation struct {
@@ -125,18 +124,25 @@ func (r report) complaints() (list []complaint) {
 			list = append(list, complaint{r.runOf(one), found, strings.Join(lines, "\n")})
 		}
 	}
-	for _, s := range r.Situations {
-		if s.warns() {
-			w := r.warning(func(x remark) bool { return x.Scenario == s.Name && x.Replay == s.Replay })
-			list = append(list, complaint{find{s.Name, s.part(), noPosition}, warned, w.tags() + "\n" + s.Why + "\n" + s.Story})
+	for _, w := range r.Remarks {
+		if w.Level == "warning" {
+			list = append(list, r.complaintOf(w))
 		}
 	}
-	for _, text := range r.Warnings {
-		headline, _, _ := strings.Cut(text, "\n")
-		w := r.warning(func(x remark) bool { return x.Text == headline })
-		list = append(list, complaint{r.runOfWarning(w, text), warned, w.tags() + "\n" + text})
-	}
 	return list
+}
+
+func (r report) complaintOf(w remark) complaint {
+	for _, s := range r.Situations {
+		if s.warns() && s.Name == w.Scenario && s.Replay == w.Replay { // w.Text also has its title, which is no symptom
+			return complaint{find{s.Name, s.part(), noPosition}, warned, w.tags() + "\n" + s.Why + "\n" + s.Story}
+		}
+	}
+	at := find{randomRounds, randomRounds, noPosition}
+	if i := slices.IndexFunc(r.Runs, func(run trialRun) bool { return w.Scenario != "" && run.Situation == w.Scenario }); i >= 0 {
+		at = r.at(i)
+	}
+	return complaint{at, warned, strings.Join(append([]string{w.tags(), w.Text}, w.Details...), "\n")}
 }
 
 // runOf returns the run of one mistake. Without shrinking, the mistake has the hash of that run.
@@ -144,17 +150,6 @@ func (r report) runOf(mistake report) find {
 	i := slices.IndexFunc(r.Runs, func(run trialRun) bool { return run.Failed && run.Hash == mistake.Hash })
 	if i < 0 {
 		return r.failure()
-	}
-	return r.at(i)
-}
-
-// runOfWarning returns the run of a warning about an exit or a stop. Earlier releases name it only at the start of the text.
-func (r report) runOfWarning(w remark, text string) find {
-	i := slices.IndexFunc(r.Runs, func(run trialRun) bool {
-		return w.Scenario != "" && run.Situation == w.Scenario || strings.HasPrefix(text, run.Situation+": ")
-	})
-	if i < 0 {
-		return find{randomRounds, randomRounds, noPosition}
 	}
 	return r.at(i)
 }

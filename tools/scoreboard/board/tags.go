@@ -24,6 +24,7 @@ type event struct {
 type remark struct {
 	Level, Code, Cause, Scenario, Text, Replay string
 	Facts                                      []fact
+	Details                                    []string
 }
 
 // stalls has the codes of a process that is alive but makes no progress. Each of them also gives the tag <stall>.
@@ -56,14 +57,4 @@ func (w remark) tags() string { return breach{Kind: w.Code, Cause: w.Cause, Fact
 
 func nonEmpty(words ...string) []string {
 	return slices.DeleteFunc(words, func(word string) bool { return word == "" })
-}
-
-// warning returns the first warning that matches, or a zero one.
-func (r report) warning(matches func(remark) bool) remark {
-	for _, x := range r.Remarks {
-		if x.Level == "warning" && matches(x) {
-			return x
-		}
-	}
-	return remark{}
 }

@@ -33,7 +33,7 @@ func TestUndoneWorkTakesOnlyAPassAway(t *testing.T) {
 		r.End(time.Second)
 		r.ApplyStrict()
 		r.options.Artifacts = t.TempDir()
-		offered := r.OfferShortfalls("trial")
+		offered := r.OfferGaps("trial")
 		if got := verdict.Decide(r.Facts()); got != c.want || offered {
 			t.Errorf("verdict %d, want %d without offers:\n%s", got, c.want, r.Text())
 		}
@@ -70,7 +70,7 @@ func TestEachShortfallIsAcceptedByItself(t *testing.T) {
 		"one trial": func(dir string, accepted baseline.List) *Report {
 			r := strictPass(t, nil, accepted, "db")
 			r.options.Artifacts = dir
-			r.OfferShortfalls("trial")
+			r.OfferGaps("trial")
 			r.OfferAll(service.Shard{}, false)
 			return r
 		},
@@ -85,7 +85,7 @@ func TestEachShortfallIsAcceptedByItself(t *testing.T) {
 		for left := 3; left > 0; left-- {
 			r := try(dir, accepted)
 			offers, err := baseline.ReadOffers(dir)
-			if err != nil || len(offers) != 1 || !r.Strict || len(r.Shortfalls) != left || strings.Count(r.Text(), "accept: ") != left {
+			if err != nil || len(offers) != 1 || !r.Strict || len(r.Shortfalls) != left || strings.Count(r.Text(), "# The service has a coverage gap") != left {
 				t.Fatalf("%s: %v, want %d shortfalls:\n%s", name, err, left, r.Text())
 			}
 			accepted = append(accepted, offers[0].Entries("later")[0])

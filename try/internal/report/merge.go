@@ -104,6 +104,11 @@ func (r *Report) mergeMemory(s *Report) {
 	var offers baseline.Offer
 	_, _ = yamlfile.Decode(s.Part.Values.Offers, &offers) // without them, the shard's own commands stay
 	r.entries, r.OfferGap = append(r.entries, offers.All...), cmp.Or(r.OfferGap, offers.Gap)
+	for _, own := range append([]*Report{s}, s.Others...) {
+		for i, o := range own.Offers {
+			own.Offers[i].entry = *cmp.Or(r.entryOfShards(o.ID), &baseline.Entry{})
+		}
+	}
 	for _, a := range s.Accepted {
 		unseen := a
 		unseen.Runs = 0

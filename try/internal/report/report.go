@@ -155,7 +155,7 @@ type Report struct {
 	checkedNothing       bool                // see checkedAnything
 	lacksVirtualTime     bool
 	lacksTime            bool          // the budget of a merged shard has left work undone
-	home                 string        // see partValues.Home
+	home                 string        // the folder of the trial
 	entries              baseline.List // that the merged shards offer
 	coverage             omissions
 	evidence             evidence
@@ -217,7 +217,7 @@ func (r *Report) assumeQuietly(texts ...string) {
 // New returns a report without runs. The caller adds them, and ends with Conclude.
 func New(s *spec.Spec, o Options) *Report {
 	rep := &Report{Verdict: Pass, RealTime: o.RealTime, Promises: xslices.Map(s.Promises, (*spec.Promise).String), Runs: []Summary{}, Rounds: s.Rounds,
-		spec: s, options: o, account: ruling.NewAccount(s.Promises)}
+		spec: s, home: s.Dir, options: o, account: ruling.NewAccount(s.Promises)}
 	for _, doubt := range s.Doubts {
 		rep.account.LeaveOut(doubt)
 	}
@@ -333,7 +333,7 @@ func (r *Report) Conclude(o *Run) error {
 		r.Notes = append(r.Notes, verdict.Note{Code: "timing-dependent", Text: o.Unrepeated, Verbose: true})
 	}
 	r.coverage.report(r)
-	r.writeOffers(r.spec.Dir)
+	r.writeOffers()
 	if r.options.Replays && r.RecordedOn == "" {
 		r.LeaveOut(verdict.Shortfall{Code: "replay", Subject: "replay", Text: onlyReplayed})
 	}

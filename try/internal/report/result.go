@@ -147,11 +147,13 @@ func (r *Report) commands(verbose bool) (l report.Lines) {
 	l.AddVerbatim("replay", r.Replay)
 	for _, o := range r.Offers {
 		switch {
-		case !o.Warning:
+		case !o.Warning && !verbose:
 			l.AddVerbatim("accept", o.Accept+"  # tolerate this bug from now on, and fail only on new ones")
-			if verbose && !slices.ContainsFunc(r.Kept, Kept.HasFailed) {
+		case !o.Warning:
+			if !slices.ContainsFunc(r.Kept, Kept.HasFailed) {
 				l.AddVerbatim("keep", o.Keep)
 			}
+			l.AddVerbatim("accept", o.Accept)
 		case !r.Strict && (r.Verdict != Pass || !verbose && o.entry.Kind != baseline.Incomplete):
 		case verbose || o.together == "":
 			l.AddVerbatim("accept", o.commented())

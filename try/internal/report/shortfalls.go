@@ -1,10 +1,7 @@
 package report
 
 import (
-	"slices"
-
 	"trial/internal/service"
-	"trial/internal/service/baseline"
 	"trial/internal/service/coverage"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
@@ -43,50 +40,6 @@ func (r *Report) readAccount() {
 		}
 	}
 	r.Shortfalls = coverage.Texts(r.unaccepted)
-}
-
-// OfferShortfalls saves an offer for each shortfall of a report that has its verdict, and reports whether there is any.
-func (r *Report) OfferShortfalls(trial string) bool {
-	if r.options.Artifacts == "" {
-		return false
-	}
-	return len(r.offerShortfalls(trial, r.spec.Dir)) > 0
-}
-
-// OfferMerged writes the offers of a merged report, so that their commands need no file of a shard. o has its folder and the command.
-func (r *Report) OfferMerged(trial string, o Options) bool {
-	for _, x := range append([]*Report{r}, r.Others...) {
-		x.options.Artifacts, x.options.Line, x.entries, x.OfferGap = o.Artifacts, o.Line, r.entries, r.OfferGap
-		x.writeOffers(r.home)
-	}
-	all := baseline.Offer{Folder: r.home, All: r.entries, Gap: r.OfferGap}
-	if r.home != "" { // older shards cannot read such entries
-		all.All = append(all.All, r.offerShortfalls(trial, r.home)...)
-	}
-	return r.saveAll(all, service.Shard{}) != ""
-}
-
-func (r *Report) offerShortfalls(trial, folder string) (offered baseline.List) {
-	if len(r.Shortfalls) == 0 { // a trial without a verdict shows none
-		return nil
-	}
-	for _, s := range r.unaccepted {
-		e := baseline.OfShortfall(trial, s)
-		file, err := baseline.WriteOffer(r.options.Artifacts, folder, e)
-		if err != nil {
-			r.Notes = append(r.Notes, verdict.Notef(writeFailed, "cannot write the file for simrun accept: %v", err))
-			break
-		}
-		r.Offers = slices.DeleteFunc(r.Offers, func(ofShard Offer) bool { return ofShard.ID == e.ID() })
-		r.Offers = append(r.Offers, Offer{Mistake: e.String(), Warning: true, Accept: r.simrun("accept", file, baseline.ReasonPlaceholder), entry: e})
-		offered = append(offered, e)
-	}
-	return offered
-}
-
-// shortfallCommands returns the commands that accept the shortfalls.
-func (r *Report) shortfallCommands() []string {
-	return xslices.Map(xslices.Filter(r.Offers, func(o Offer) bool { return o.entry.Kind == baseline.Incomplete }), Offer.commented)
 }
 
 // hide returns a text without secrets. A merged report has no spec, and its shards have hidden them.

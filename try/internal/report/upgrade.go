@@ -26,9 +26,11 @@ func (r *Report) Upgrade() {
 		}
 	}
 	v.MinorNotes = append(v.MinorNotes, v.Settings)
-	if v.Offers == "" && p.Folder != "" {
-		offers, _ := os.ReadFile(baseline.FileOfAll(p.Folder, p.Shard)) // without it, the shard's own commands stay
-		v.Offers = string(offers)
+	if file := baseline.FileOfAll(p.Folder, p.Shard); v.Offers == "" && p.Folder != "" {
+		if offers, err := baseline.ReadOffers(file); err == nil { // without it, the shard's own commands stay
+			text, _ := os.ReadFile(file)
+			v.Offers, v.Home = string(text), offers[0].Folder
+		}
 	}
 	r.upgradeGaps()
 	r.upgradeWarnings()

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/verdict"
 	"trial/try/internal/report"
 	"trial/try/internal/shard"
 )
@@ -116,5 +118,29 @@ func TestVoidKeepsTheReportsOfOtherShards(t *testing.T) {
 				t.Errorf("%s: %s has %s; %v", value, name, text, err)
 			}
 		}
+	}
+}
+
+func TestAnOlderShardKeepsItsWarningsAndItsOffers(t *testing.T) {
+	t.Chdir(t.TempDir())
+	only := service.Shard{Number: 1, Of: 1}
+	gap := baseline.OfShortfall("trial.yaml", verdict.Shortfall{Subject: "kills of app"})
+	err := baseline.Offer{Folder: "billing", All: baseline.List{gap}}.Write(baseline.FileOfAll("s1", only))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var c shard.Collection
+	c.Take("log", `{"verdict":"pass","part":{"number":1,"of":1,"checksum":"1","strict":true,"folder":"s1"},"situations":[{"name":"s","result":"occurred"}],
+		"warnings":["app-1 crashed\n  main.go:3\n  Replay: again","app-2 hangs"],"notes":["a note"]}`)
+	merged := c.Trials(true)[0]
+	merged.OfferMerged("trial.yaml", report.Options{Artifacts: "collected"})
+	for _, want := range []string{"--strict: 2 new warnings", "app-1 crashed\n  main.go:3\n  replay: again\n", "app-2 hangs", "a note", "accept collected"} {
+		if !strings.Contains(merged.Text(), want) {
+			t.Errorf("no %q in:\n%s", want, merged.Text())
+		}
+	}
+	offers, err := baseline.ReadOffers("collected")
+	if err != nil || len(offers) != 1 || offers[0].Folder != "billing" || offers[0].All[0].ID() != gap.ID() {
+		t.Errorf("%+v, %v", offers, err)
 	}
 }
