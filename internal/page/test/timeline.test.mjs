@@ -66,6 +66,20 @@ describe('timeline', () => {
     await t.done();
   });
 
+  it('hides no lone first step, and keeps the keyboard where it is', async () => {
+    const doc = removedMember(), { steps } = doc.story;
+    steps.unshift(...Array(11 - steps.length).fill(steps[0]));
+    const t = await timeline(browser, write(dir, 'steps.html', doc));
+    assert.equal(await t.page.locator('#steps li:visible').count(), 11);
+    await t.page.keyboard.press('1'); // without the focus on the lanes
+    await t.has('#said', steps[0].text);
+    await t.page.waitForFunction((at) => parseFloat(document.querySelector('#panel .now').textContent) === at / 1e6, steps[0].at);
+    await t.page.locator('#requests .bad').press('Enter');
+    await t.has('#panel .now', '10.57');
+    await t.page.locator('#requests .bad:focus').waitFor();
+    await t.done();
+  });
+
   it('shows the output of each machine up to the cursor, as text', async () => {
     const doc = removedMember(), n = doc.nodes.findIndex((node) => node.name === 'w1');
     doc.output = [{ t: 7e6, n, s: '2026-01-01 00:00:07 ERROR ' + markup }, { t: 12e6, n, s: 'a later line' }];

@@ -11,9 +11,6 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// firstClient is the node id of the first client of a plan.
-const firstClient = 101
-
 // Name returns the name of a node as plans write it, or "" for the nodes that belong to the run itself.
 func (r *Recording) Name(node int32) string {
 	if node >= 1 && node <= r.Plan.Brokers {
@@ -35,7 +32,7 @@ func (r *Recording) GroupName(number int32) string {
 
 // client returns the client of the plan on a node, also one that an action has started, or nil.
 func (r *Recording) client(node int32) *plan.Client {
-	if i := int(node) - firstClient; i >= 0 && i < len(r.Plan.Clients) {
+	if i := int(node) - plan.FirstClient; i >= 0 && i < len(r.Plan.Clients) {
 		return &r.Plan.Clients[i]
 	}
 	started := plan.ManualIndex(node)

@@ -37,7 +37,7 @@ func (b *builder) findNodes() {
 		b.addNode(id, n)
 	}
 	for i := range p.Clients {
-		b.addClient(firstClient+int32(i), 0)
+		b.addClient(plan.FirstClient+int32(i), 0)
 	}
 	started := map[int32]int64{} // of the clients that have done anything
 	for _, e := range slices.Backward(b.r.History) {
@@ -81,9 +81,6 @@ func (b *builder) role(n *Node, e *history.Event) {
 }
 
 var acksName = map[int]string{-1: "all", 0: "0", 1: "1"}
-
-// firstClient is the node id of the first client of a plan.
-const firstClient = 101
 
 func (b *builder) addNode(id int32, n Node) {
 	if n.Name = b.r.Name(id); n.Name == "" || b.extra.WithoutKafka && n.Service == "" {

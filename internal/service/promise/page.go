@@ -15,6 +15,7 @@ import (
 	"trial/internal/service/ledger"
 	"trial/internal/service/text"
 	"trial/internal/wiretap"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
 
@@ -68,7 +69,7 @@ const lastNode = 1000
 // AddNames adds the names of clients and groups that the plan does not contain to a recording.
 func AddNames(rec *recording.Recording, s *run.Stage) {
 	rec.Nodes, rec.Groups = map[int32]string{}, map[int32]string{}
-	for id := int32(len(rec.Plan.Clients)) + firstClient; id < lastNode; id++ {
+	for id := int32(len(rec.Plan.Clients)) + plan.FirstClient; id < lastNode; id++ {
 		if name := s.ClientName(id); name != "" {
 			rec.Nodes[id] = name
 		}
@@ -79,9 +80,6 @@ func AddNames(rec *recording.Recording, s *run.Stage) {
 		}
 	}
 }
-
-// firstClient is the node id of the first client of a plan.
-const firstClient = 101
 
 // addClients adds the history of the user's clients to the recording.
 func addClients(rec *recording.Recording, tap *wiretap.Tap) {

@@ -128,6 +128,15 @@ test('an action is in the address at once, and another tab does not erase it', a
   await shows(page, 'h1', 'n3 is down');
 });
 
+test('no consumer reads from a broker that is down', async (t) => {
+  const page = await open(t, 'story=nearest-replica&at=5s');
+  const [, near] = /reads from (n\d)/.exec(await page.locator('.share', { hasText: 'reads from' }).first().innerText());
+  await page.click('#pause');
+  await page.locator(`[data-do="power ${near}"]`).click();
+  await shows(page, 'h1', `${near} is down`);
+  assert.equal(await page.locator('.share', { hasText: `reads from ${near}` }).count(), 0);
+});
+
 test('a mistyped fault gets an error, and keys are text', async (t) => {
   const page = await open(t, 'story=cluster&at=2s');
   for (const [line, error] of [['hold heartbeet from n2 for 5s', 'heartbeet'], ['kill n1 fro 5s', 'for example'], ['start n1', 'runs already']]) {
