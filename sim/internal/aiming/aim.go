@@ -22,29 +22,29 @@ type Key struct {
 	What string
 }
 
-// Other returns an aim without a gap.
-func Other(what string, rank int, draw func(*engine.Stream) faults.Schedule) Aim {
+// otherAim returns an aim without a gap.
+func otherAim(what string, rank int, draw func(*engine.Stream) faults.Schedule) Aim {
 	return Aim{Key: Key{What: what}, Class: Key{What: what}, Rank: rank, Draw: draw}
 }
 
-// At returns the aim for a fault at the visits of a gap.
-func At(g Gap, f faults.Fault, visits []Visit) Aim {
+// aimAt returns the aim for a fault at the visits of a gap.
+func aimAt(g Gap, f faults.Fault, visits []visit) Aim {
 	a := Aim{Key: Key{g, string(f.Action) + f.Class}, Rank: 1, Draw: func(s *engine.Stream) faults.Schedule {
 		n := len(visits)
 		if g.After.action != "" { // what a fault has left behind may not last
 			n = 1 + s.Pick(n)
 		}
 		v := visits[s.Pick(n)]
-		f.At, f.Left, f.Request.Skip = v.At, []faults.Target{faults.Instance(v.Machine)}, v.skip
+		f.At, f.Left, f.Request.Skip = v.at, []faults.Target{faults.Instance(v.machine)}, v.skip
 		return faults.Schedule{f}
 	}}
 	switch a.Class.What = a.What; f.Action {
 	case faults.Kill: // it separates two steps
-		a.Class.Gap = Gap{Moment: g.Moment, From: g.From, To: g.To}
+		a.Class.Gap = Gap{moment: g.moment, From: g.From, To: g.To}
 	case faults.Pause, faults.Reset, faults.Deny: // it delays or fails one; other faults take effect at some later step
-		a.Class.Gap = Gap{Moment: g.Moment, To: g.To}
+		a.Class.Gap = Gap{moment: g.moment, To: g.To}
 	}
-	switch m := g.Moment; {
+	switch m := g.moment; {
 	case m.Kind == faults.JoinRequest, m.Kind == faults.FetchRequest && !g.inPoll: // the instance isn't working on that request
 		a.Rank = 3
 	case m.When == faults.After && m.Kind != faults.FetchRequest && f.Action != faults.Kill: // it holds up no step

@@ -19,7 +19,7 @@ func (r Run) handovers() (list []Aim) {
 	origin := r.Origin
 	inPlan := func(at clock.Instant) clock.Instant { return clock.Instant(clock.Ms(at.Sub(origin).Ms() + 1)) }
 	for _, s := range r.Services {
-		if len(s.Machines) < 2 || len(s.Polls) == 0 || !r.IsCalm || !r.Config.Allows(service.Deployments) {
+		if len(s.Machines) < 2 || len(s.Polls) == 0 || !r.isCalm || !r.Config.Allows(service.Deployments) {
 			continue
 		}
 		worked, n := faults.RequestFault{When: faults.After, Kind: faults.FetchRequest}, len(s.Polls)
@@ -35,7 +35,7 @@ func (r Run) handovers() (list []Aim) {
 				faults.Fault{At: start, Action: faults.Stop, Left: target, For: max(join.Sub(start), clock.Millisecond)},
 				faults.Fault{At: join.Add(clock.Second), Action: faults.Stop, Left: target, Request: worked, For: r.beyondSession(machine)}) // a static member doesn't leave
 		}
-		a := Other("handover "+s.Name, 1, func(*engine.Stream) faults.Schedule { return stops })
+		a := otherAim("handover "+s.Name, 1, func(*engine.Stream) faults.Schedule { return stops })
 		a.IsBasic = true
 		list = append(list, a)
 	}

@@ -41,14 +41,14 @@ type Service struct {
 // Aims returns the faults that a repeat of the run can add.
 func (r Run) Aims() (list []Aim) {
 	choices := r.Config.Choices(new(r.Stage.Plan()))
-	for _, g := range r.Gaps {
-		visits := xslices.Filter(g.Sample, func(v Visit) bool { return r.mayStrikeAt(r.Origin.Add(clock.Duration(v.At))) })
+	for _, g := range r.gaps {
+		visits := xslices.Filter(g.Sample, func(v visit) bool { return r.mayStrikeAt(r.Origin.Add(clock.Duration(v.at))) })
 		if len(visits) == 0 {
 			continue
 		}
-		for _, f := range choices.At(g.Moment, r.beyondSession(visits[0].Machine)) {
-			if f.Action != faults.Reset || r.Calls([]string{visits[0].Machine}) > 0 {
-				list = append(list, At(g.Gap, f, visits))
+		for _, f := range choices.At(g.moment, r.beyondSession(visits[0].machine)) {
+			if f.Action != faults.Reset || r.Calls([]string{visits[0].machine}) > 0 {
+				list = append(list, aimAt(g.Gap, f, visits))
 			}
 		}
 	}
@@ -89,10 +89,10 @@ func (r Run) partitions() (list []Aim) {
 			return faults.Schedule{{At: sends[s.Pick(len(sends))], Action: faults.Cut, Left: []faults.Target{{Node: broker}}, Right: []faults.Target{{Node: faults.Rest}}, For: longPartition}}
 		}
 		if !maySplit {
-			list = append(list, Other("cut "+broker, 1, cut))
+			list = append(list, otherAim("cut "+broker, 1, cut))
 			continue
 		}
-		list = append(list, Other("cut "+broker, 2, cut), Other("split "+broker, 1, func(s *engine.Stream) faults.Schedule {
+		list = append(list, otherAim("cut "+broker, 2, cut), otherAim("split "+broker, 1, func(s *engine.Stream) faults.Schedule {
 			const mostNamed = 8 // the other clients reach both sides
 			f, victim := cut(s)[0], victims[s.Pick(len(victims))]
 			others := xslices.Filter(clients, func(name string) bool { return name != victim })

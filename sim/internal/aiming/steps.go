@@ -17,7 +17,7 @@ import (
 
 // Gap is an injection point of a service, whenever and in whichever instance it is reached.
 type Gap struct {
-	Moment            faults.RequestFault
+	moment            faults.RequestFault
 	From, To          uint64 // the latest step and, at a call, the one before it
 	inPoll, afterPoll bool   // whether each of these is a poll
 	After             aftermath
@@ -29,27 +29,27 @@ type aftermath struct {
 	IsOwn  bool // it hit this instance
 }
 
-// Visit is one occurrence of a gap, in the terms of a fault that waits for it.
-type Visit struct {
-	Machine string
-	At      clock.Instant // of the plan
+// visit is one occurrence of a gap, in the terms of a fault that waits for it.
+type visit struct {
+	machine string
+	at      clock.Instant // of the plan
 	skip    int           // the same moment came so often since then
 }
 
 type visited struct {
 	Gap
 	count  int
-	Sample []Visit
+	Sample []visit
 }
 
 // Steps has the gaps of a run, in the order of their first visits.
 type Steps struct {
-	Gaps  []*visited
+	gaps  []*visited
 	index map[Gap]*visited
 	// latest is the latest fault, unless the run has so many that none explains what follows.
 	latest    run.Struck
 	isCrowded bool
-	IsCalm    bool     // the plan has no faults, but Calm waits as it would for an aimed one
+	isCalm    bool     // the plan has no faults, but Calm waits as it would for an aimed one
 	Pairs     []uint64 // hashes of each fault's action with the step at which it hit an instance
 }
 
@@ -64,7 +64,7 @@ type Trail struct {
 
 type reached struct {
 	Gap
-	Visit
+	visit
 	now clock.Instant
 }
 
@@ -75,16 +75,16 @@ func (log *Steps) add(x reached) {
 	g := log.index[x.Gap]
 	if g == nil {
 		g = &visited{Gap: x.Gap}
-		log.index[x.Gap], log.Gaps = g, append(log.Gaps, g)
+		log.index[x.Gap], log.gaps = g, append(log.gaps, g)
 	}
 	if g.count++; g.count%(1<<max(bits.Len(uint(g.count))-4, 0)) == 0 {
-		g.Sample = append(g.Sample, x.Visit)
+		g.Sample = append(g.Sample, x.visit)
 	}
 }
 
 // NewSteps returns the log for a plan without faults, or with so many that none explains what follows, or else with a few.
 func NewSteps(isCalm, isCrowded bool) *Steps {
-	return &Steps{index: map[Gap]*visited{}, isCrowded: isCrowded, IsCalm: isCalm}
+	return &Steps{index: map[Gap]*visited{}, isCrowded: isCrowded, isCalm: isCalm}
 }
 
 // Step records the step that the caller's caller is about to take.
@@ -99,19 +99,19 @@ func (t *Trail) Restart() { t.from, t.to = 0, 0 }
 
 // Reach records that an instance is at an injection point. The times of the plan count from origin.
 func (log *Steps) Reach(t *Trail, machine string, moment faults.RequestFault, origin, now clock.Instant) {
-	x := reached{Gap{Moment: moment, To: t.to, inPoll: t.InPoll}, Visit{Machine: machine, At: clock.Instant(clock.Ms(max(now.Sub(origin)-1, 0).Ms()))}, now}
+	x := reached{Gap{moment: moment, To: t.to, inPoll: t.InPoll}, visit{machine: machine, at: clock.Instant(clock.Ms(max(now.Sub(origin)-1, 0).Ms()))}, now}
 	if moment.Kind == faults.CallRequest { // a client sends its requests in the background, whatever its service did earlier
 		x.From, x.afterPoll = t.from, t.afterPoll
 	}
 	x.After = aftermath{log.latest.Fault.Action, slices.Contains(log.latest.Nodes, machine)}
-	for len(t.recent) > 0 && t.recent[0].now < origin.Add(clock.Duration(x.At)) {
+	for len(t.recent) > 0 && t.recent[0].now < origin.Add(clock.Duration(x.at)) {
 		t.recent = t.recent[1:]
 	}
 	for _, earlier := range slices.Backward(t.recent) {
-		if earlier.Moment == moment && earlier.At == x.At {
+		if earlier.moment == moment && earlier.at == x.at {
 			x.skip += earlier.skip + 1
 			break
-		} else if earlier.Moment == moment {
+		} else if earlier.moment == moment {
 			x.skip++
 		}
 	}
