@@ -40,19 +40,13 @@ func (s *shrinker) addTriggers() {
 		s.findTrigger(i, s.trySteadier)
 	}
 	s.removeNeedless()
-	faults.SimplerAnchors(s.best.Faults, max(0, s.budget-s.used), func(f faults.Schedule) bool {
-		p := s.best.Clone()
-		p.Faults = slices.Clone(f)
-		return s.trySteady(p)
-	})
+	faults.SimplerAnchors(s.best.Faults, max(0, s.budget-s.used), func(f faults.Schedule) bool { return s.trySteady(s.withFaults(f)) })
 }
 
 // removeNeedless removes faults that are not needed any more because of the new triggers.
 func (s *shrinker) removeNeedless() {
 	for i := len(s.best.Faults) - 1; i >= 0 && len(s.best.Faults) > 1; i-- {
-		p := s.best.Clone()
-		p.Faults = slices.Delete(p.Faults, i, i+1)
-		s.trySteady(p)
+		s.trySteady(s.withFaults(slices.Concat(s.best.Faults[:i], s.best.Faults[i+1:])))
 	}
 }
 

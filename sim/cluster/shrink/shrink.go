@@ -153,11 +153,20 @@ func (s *shrinker) try(p plan.Plan) bool {
 func (s *shrinker) faults() { s.faultsWithin(max(0, s.budget-s.used)) }
 
 func (s *shrinker) faultsWithin(runs int) {
-	faults.Shrink(s.best.Faults, runs, func(f faults.Schedule) bool {
-		p := s.best.Clone()
-		p.Faults = slices.Clone(f)
-		return s.try(p)
-	})
+	faults.Shrink(s.best.Faults, runs, func(f faults.Schedule) bool { return s.try(s.withFaults(f)) })
+}
+
+func (s *shrinker) withFaults(f faults.Schedule) plan.Plan {
+	p := s.best.Clone()
+	p.Faults = slices.Clone(f)
+	return p
+}
+
+// dropEach tries the best plan without each element of one of its lists, from the last to the first.
+func (s *shrinker) dropEach[S ~[]E, E any](list func(*plan.Plan) *S) {
+	for i := len(*list(&s.best)) - 1; i >= 0; i-- {
+		s.edit(func(p *plan.Plan) { *list(p) = slices.Delete(*list(p), i, i+1) })
+	}
 }
 
 // keepAimed makes the aimed power failure a part of the best plan, and shrinks that like any other.
@@ -177,17 +186,13 @@ func (s *shrinker) singles() {
 	s.budget = math.MaxInt
 	for before := -1; before != len(s.best.Faults); {
 		before = len(s.best.Faults)
-		for i := before - 1; i >= 0; i-- {
-			s.edit(func(p *plan.Plan) { p.Faults = slices.Delete(p.Faults, i, i+1) })
-		}
+		s.dropEach(func(p *plan.Plan) *faults.Schedule { return &p.Faults })
 	}
 }
 
 // clients removes clients that no fault names, one by one, and then the settings that change at their restarts.
 func (s *shrinker) clients() {
-	for i := len(s.best.Clients) - 1; i >= 0; i-- {
-		s.edit(func(p *plan.Plan) { p.Clients = slices.Delete(p.Clients, i, i+1) })
-	}
+	s.dropEach(func(p *plan.Plan) *[]plan.Client { return &p.Clients })
 	for i := range s.best.Clients {
 		s.edit(func(p *plan.Plan) { p.Clients[i].Then = "" })
 		for k := len(strings.Fields(s.best.Clients[i].Then)) - 1; k >= 0; k-- {
@@ -209,15 +214,11 @@ func (s *shrinker) access() {
 			p.Clients[i].User = ""
 		}
 	})
-	for i := len(s.best.Quotas) - 1; i >= 0; i-- {
-		s.edit(func(p *plan.Plan) { p.Quotas = slices.Delete(p.Quotas, i, i+1) })
-	}
+	s.dropEach(func(p *plan.Plan) *[]string { return &p.Quotas })
 	for i := len(s.best.Users) - 1; i >= 0; i-- {
 		s.edit(func(p *plan.Plan) { plan.RemoveUser(p, p.Users[i].Name) })
 	}
-	for i := len(s.best.ACLs) - 1; i >= 0; i-- {
-		s.edit(func(p *plan.Plan) { p.ACLs = slices.Delete(p.ACLs, i, i+1) })
-	}
+	s.dropEach(func(p *plan.Plan) *[]string { return &p.ACLs })
 }
 
 // actions removes actions: first large parts, the last ones first, because later actions need earlier ones.
@@ -231,9 +232,7 @@ func (s *shrinker) actions() {
 
 // changes removes the planned changes of the cluster, one by one.
 func (s *shrinker) changes() {
-	for i := len(s.best.Updates) - 1; i >= 0; i-- {
-		s.edit(func(p *plan.Plan) { p.Updates = slices.Delete(p.Updates, i, i+1) })
-	}
+	s.dropEach(func(p *plan.Plan) *[]plan.Update { return &p.Updates })
 	for i := range s.best.Nodes {
 		s.edit(func(p *plan.Plan) { p.Nodes[i].From, p.Nodes[i].Until = 0, 0 })
 	}
