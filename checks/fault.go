@@ -60,6 +60,8 @@ type FaultEvent struct {
 	// Timer and By say that timers of a class fire up to By later, for Slow and Recovered. Skew has By, too.
 	Timer engine.TimerClass
 	By    clock.Duration
+	// Late says that one message has arrived late, for Slow.
+	Late bool
 	// Damaged says that the process has ended by itself because of a corrupt log, for Kill.
 	Damaged bool
 	// Starting says that the broker had not finished its start, for Stop: it did not accept clients yet.

@@ -9,6 +9,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine/kafka/weakness"
+	"trial/internal/xslices"
 )
 
 // Violation reports that a rule does not hold. It is printed for the user.
@@ -18,6 +19,7 @@ type Violation struct {
 	At     clock.Instant // time of that event
 	Reason string        // one sentence
 	Events []string      // the few events that contradict each other
+	Cited  []int64       // the Seq of those that are in the history
 
 	// What the violation is about. A field is empty, 0 or, for Offset, -1 if the checker does not know it.
 	Partition string // such as t-0
@@ -50,6 +52,17 @@ type Subject struct {
 	Node, Client     int32
 	Group, Txn, Fact string
 	Value            Value
+}
+
+// Evidence is one of the events that contradict each other.
+type Evidence struct {
+	Seq  int64 // -1 if it is not in the history
+	Text string
+}
+
+// Lines returns evidence that is not in the history.
+func Lines(texts ...string) []Evidence {
+	return xslices.Map(texts, func(text string) Evidence { return Evidence{-1, text} })
 }
 
 // AtOffset returns an offset of a partition as the subject of a violation.
@@ -96,7 +109,7 @@ func (r *Rule) Fail(seq int64, at clock.Instant, about *Subject, format string, 
 }
 
 // FailWith is Fail with the contradicting events.
-func (r *Rule) FailWith(seq int64, at clock.Instant, about *Subject, events []string, format string, args ...any) {
+func (r *Rule) FailWith(seq int64, at clock.Instant, about *Subject, events []Evidence, format string, args ...any) {
 	r.As("").FailWith(seq, at, about, events, format, args...)
 }
 

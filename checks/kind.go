@@ -24,12 +24,18 @@ func (k RuleKind) Fail(seq int64, at clock.Instant, about *Subject, format strin
 }
 
 // FailWith is Rule.FailWith for this kind.
-func (k RuleKind) FailWith(seq int64, at clock.Instant, about *Subject, events []string, format string, args ...any) {
+func (k RuleKind) FailWith(seq int64, at clock.Instant, about *Subject, events []Evidence, format string, args ...any) {
 	s := cmp.Or(about, &Subject{})
-	k.rule.fail(Violation{
-		Code: k.code, Seq: seq, At: at, Events: events, Partition: s.Partition, Offset: *cmp.Or(s.Offset, new(int64(-1))),
+	v := Violation{
+		Code: k.code, Seq: seq, At: at, Partition: s.Partition, Offset: *cmp.Or(s.Offset, new(int64(-1))),
 		Node: s.Node, Client: s.Client, Group: s.Group, Txn: s.Txn, Fact: s.Fact, Value: s.Value,
-	}, format, args...)
+	}
+	for _, e := range events {
+		if v.Events = append(v.Events, e.Text); e.Seq >= 0 {
+			v.Cited = append(v.Cited, e.Seq)
+		}
+	}
+	k.rule.fail(v, format, args...)
 }
 
 var verb = regexp.MustCompile(`%[a-z]`)

@@ -245,7 +245,7 @@ func (c *Checker) Observe(v *View) {
 		}
 		if why != "" && !r.reported {
 			r.reported = true
-			r.counter.As(found.code).FailWith(-1, v.At, &found.about, stalled, "%s, %v after all faults ended (limit: %v)", why, v.At.Sub(c.heal), r.due.Sub(c.heal))
+			r.counter.As(found.code).FailWith(-1, v.At, &found.about, checks.Lines(stalled...), "%s, %v after all faults ended (limit: %v)", why, v.At.Sub(c.heal), r.due.Sub(c.heal))
 		}
 	}
 	c.operations(v)

@@ -106,7 +106,7 @@ func (m *Minority) Observe(v *View) (over bool) {
 	why := found.why
 	switch {
 	case why != "" && v.At >= due:
-		m.v17.As(found.code).FailWith(-1, v.At, &found.about, m.causes(v), "no progress for %v while %s, which the cluster must tolerate: %s", v.At.Sub(c.heal), m.outage.Text, why)
+		m.v17.As(found.code).FailWith(-1, v.At, &found.about, checks.Lines(m.causes(v)...), "no progress for %v while %s, which the cluster must tolerate: %s", v.At.Sub(c.heal), m.outage.Text, why)
 	case why != "" || c.stalled || v.At < c.heal.Add(leastObserved):
 		return false
 	}

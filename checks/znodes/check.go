@@ -29,7 +29,7 @@ func Check(h *History, copies []Copy, end clock.Instant) (f *checks.Findings, ex
 		}
 	}
 	if a, b := Difference(copies); a != nil {
-		equal.FailWith(-1, end, &checks.Subject{Node: b.Server}, []string{a.String(), b.String()}, "n%d and n%d keep different states of %s", a.Server, b.Server, a.Path)
+		equal.FailWith(-1, end, &checks.Subject{Node: b.Server}, checks.Lines(a.String(), b.String()), "n%d and n%d keep different states of %s", a.Server, b.Server, a.Path)
 	}
 	return f, exhausted
 }

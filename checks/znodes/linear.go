@@ -110,7 +110,7 @@ func report(rule *checks.Rule, ops []placed, event int64) {
 		return op != wrong && op.call < event && (op.Outcome == OK || op.Outcome == Unknown && !op.Kind.Reads())
 	})
 	shown = append(shown[max(0, len(shown)-shownOps+1):], wrong)
-	rule.FailWith(-1, wrong.Ended, &checks.Subject{Node: wrong.Server}, xslices.Map(shown, placed.String),
+	rule.FailWith(-1, wrong.Ended, &checks.Subject{Node: wrong.Server}, checks.Lines(xslices.Map(shown, placed.String)...),
 		"n%d gave a result that no order of the operations on %s explains", wrong.Server, wrong.Path)
 }
 

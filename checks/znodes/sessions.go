@@ -25,7 +25,7 @@ func checkSessions(rule *checks.Rule, h *History) {
 		}
 		rule.Evaluated++
 		fail := func(earlier *Op) {
-			rule.FailWith(-1, op.Ended, &checks.Subject{Node: op.Server}, []string{earlier.String(), op.String()},
+			rule.FailWith(-1, op.Ended, &checks.Subject{Node: op.Server}, checks.Lines(earlier.String(), op.String()),
 				"n%d shows session %d an older state than it has seen before", op.Server, op.Session)
 		}
 		v := view{op.Session, op.Path}

@@ -220,27 +220,23 @@ func (c *controller) automaticAssignment(d *decision, t *kmsg.CreateTopicsReques
 	if n > maxRecords {
 		return nil, tooManyRecords()
 	}
-	assignment, bad := c.placePartitions(d, n, factor)
-	if bad != nil && !strings.HasPrefix(bad.why, cannotPlace) {
-		bad.why = fmt.Sprintf(cannotPlace+" %d time(s): %s", factor, bad.why)
-	}
-	return assignment, bad
+	return c.placePartitions(d, n, factor, fmt.Sprintf(cannotPlace, factor))
 }
 
 // cannotPlace is the beginning of the error message if replicas cannot be placed.
-const cannotPlace = "Unable to replicate the partition"
+const cannotPlace = "Unable to replicate the partition %d time(s): "
 
-func (c *controller) placePartitions(d *decision, n, factor int) ([][]int32, *apiError) {
+// placePartitions returns the replicas of n partitions. The error for an impossible factor begins with prefix.
+func (c *controller) placePartitions(d *decision, n, factor int, prefix string) ([][]int32, *apiError) {
 	pl := newPlacer(c.placementStream, d.image().Brokers())
 	if why := pl.check(factor); why != "" {
-		return nil, apiErrorf(kerr.InvalidReplicationFactor, "%s", why)
+		return nil, apiErrorf(kerr.InvalidReplicationFactor, "%s%s", prefix, why)
 	}
 	var out [][]int32
 	for range n {
 		replicas := pl.place(factor)
 		if len(activeReplicas(d.image(), replicas)) == 0 {
-			return nil, apiErrorf(kerr.InvalidReplicationFactor, cannotPlace+" %d time(s): "+
-				"All brokers are currently fenced or in controlled shutdown.", factor)
+			return nil, apiErrorf(kerr.InvalidReplicationFactor, cannotPlace+"All brokers are currently fenced or in controlled shutdown.", factor)
 		}
 		out = append(out, replicas)
 	}
@@ -373,7 +369,7 @@ func (c *controller) createPartitions(d *decision, asked *kmsg.CreatePartitionsR
 		}
 	} else {
 		var bad *apiError
-		if assignment, bad = c.placePartitions(d, want-have, factor); bad != nil {
+		if assignment, bad = c.placePartitions(d, want-have, factor, ""); bad != nil {
 			return bad
 		}
 	}

@@ -3,9 +3,7 @@ package explain
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -100,24 +98,11 @@ func (e *evidence) partitionOf(x *history.Event) string {
 	return ""
 }
 
-var eventObject = regexp.MustCompile(`^event ([0-9]+) `)
-
-// citedEvents returns the events of the history that a violation names.
-func citedEvents(v checks.Violation) (seqs []int64) {
-	for _, e := range v.Events {
-		if m := eventObject.FindStringSubmatch(e); m != nil {
-			seq, _ := strconv.ParseInt(m[1], 10, 64)
-			seqs = append(seqs, seq)
-		}
-	}
-	return seqs
-}
-
 // cited adds the requests of the events of the violation, and those that the events depend on.
 func (e *evidence) cited() {
 	v := e.v
 	var txns []int64
-	for _, seq := range append(citedEvents(v), v.Seq) {
+	for _, seq := range append(slices.Clip(v.Cited), v.Seq) {
 		x := e.event(func(x *history.Event) bool { return x.Seq == seq })
 		if x != nil && (v.Rule == "G6" || v.Rule == "G10") && !e.ofGroup(x) {
 			continue // it only marks the time from which the new owner has asked

@@ -42,7 +42,7 @@ func TestEvidenceShowsTheRequestsThatMatter(t *testing.T) {
 			all:    requests{{API: "SyncGroup"}, {API: "SyncGroup", From: 1}, {API: "Fetch", Code: 70}},
 			events: []history.Event{{Kind: history.Assigned, Group: 1, Client: 101, At: ms(5)}, {Kind: history.Assigned, Group: 1, Client: 102, At: ms(6)}}},
 		{name: "a commit of another group", want: "1!", find: func(e *evidence) {
-			e.v.Rule, e.v.Seq, e.v.Events = "G6", 2, []string{"event 1 "}
+			e.v.Rule, e.v.Seq, e.v.Cited = "G6", 2, []int64{1}
 			e.cited()
 		},
 			all:    requests{{API: "OffsetCommit"}, {API: "OffsetFetch"}},

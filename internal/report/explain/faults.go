@@ -3,7 +3,6 @@ package explain
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"trial/checks"
 	"trial/clock"
@@ -113,7 +112,7 @@ func (t *teller) words(e *checks.FaultEvent, node int32) string {
 		if late := t.lateFault(e); late != nil {
 			return heldMessage(late) + " was held"
 		}
-		if strings.HasPrefix(e.Text, "sent ") || e.Timer != 0 { // a late message or late timers
+		if e.Late || e.Timer != 0 {
 			return " " + e.Text
 		}
 	case checks.Corrupt:

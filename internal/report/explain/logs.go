@@ -17,7 +17,7 @@ import (
 // divergence adds the fetch whose response told a follower to truncate its log. It returns nil if there is none.
 func (t *teller) divergence() *recording.Request {
 	list := t.lastRequests(1, t.at-requestTime, func(q recording.Request) bool {
-		return q.From == t.v.Node && q.Partition == t.part.name && strings.Contains(q.Result, "the logs differ") && q.Answered <= t.at
+		return q.From == t.v.Node && q.Partition == t.part.name && q.Diverged && q.Answered <= t.at
 	}, kmsg.Fetch)
 	if len(list) == 0 {
 		return nil

@@ -2,7 +2,6 @@ package explain
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -20,7 +19,7 @@ func rejectedFetch(t *teller) {
 			continue
 		}
 		for _, q := range t.r.Requests(at, at, kmsg.Fetch) {
-			if q.From != m || q.To != t.v.Node || q.Partition != t.part.name || !strings.Contains(q.Result, "the logs differ") {
+			if q.From != m || q.To != t.v.Node || q.Partition != t.part.name || !q.Diverged {
 				continue
 			}
 			t.only = true

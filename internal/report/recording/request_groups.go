@@ -72,6 +72,7 @@ func (d *described) offsetFetch(q *kmsg.OffsetFetchRequest, resp *kmsg.OffsetFet
 		for _, p := range t.Partitions {
 			d.about(t.Topic, [16]byte{}, p.Partition, -1, "committed offset")
 			d.answer(t.Topic, [16]byte{}, p.Partition, p.ErrorCode, "%s", committedOffset(p.Offset))
+			d.out[len(d.out)-1].Empty = p.Offset < 0
 		}
 	}
 	code := resp.ErrorCode
@@ -81,6 +82,7 @@ func (d *described) offsetFetch(q *kmsg.OffsetFetchRequest, resp *kmsg.OffsetFet
 			for _, p := range t.Partitions {
 				d.about(t.Topic, t.TopicID, p.Partition, -1, "committed offset")
 				d.answer(t.Topic, t.TopicID, p.Partition, p.ErrorCode, "%s", committedOffset(p.Offset))
+				d.out[len(d.out)-1].Empty = p.Offset < 0
 			}
 		}
 	}

@@ -113,6 +113,7 @@ var requestKinds = map[kmsg.Key]func(d *described, req kmsg.Request, resp kmsg.R
 
 func (d *described) produce(q *kmsg.ProduceRequest, resp *kmsg.ProduceResponse) {
 	acks := map[int16]string{0: "acks=0", 1: "acks=1", -1: "acks=all"}[q.Acks]
+	d.base.NoAcks = q.Acks == 0
 	for _, t := range q.Topics {
 		for _, p := range t.Partitions {
 			b, _, err := record.Next(p.Records)
@@ -172,11 +173,14 @@ func (d *described) fetch(q *kmsg.FetchRequest, resp *kmsg.FetchResponse) {
 			}
 			if p.DivergingEpoch.EndOffset >= 0 && p.DivergingEpoch.Epoch >= 0 { // without records; the follower truncates its log
 				d.answer(t.Topic, t.TopicID, p.Partition, p.ErrorCode, "the logs differ: leader epoch %d ends at offset %d", p.DivergingEpoch.Epoch, p.DivergingEpoch.EndOffset)
+				d.out[d.last(t.Topic, t.TopicID, p.Partition)].Diverged = p.ErrorCode == 0
 				continue
 			}
 			d.answer(t.Topic, t.TopicID, p.Partition, p.ErrorCode, "%s, high watermark %d%s", got, p.HighWatermark, d.isolation(q, &p))
-			if first, last, ok := span(p.RecordBatches); ok {
-				d.out[d.last(t.Topic, t.TopicID, p.Partition)].Returned = checks.Range{From: first, To: last + 1}
+			x := &d.out[d.last(t.Topic, t.TopicID, p.Partition)]
+			first, last, ok := span(p.RecordBatches)
+			if x.Empty = !ok; ok {
+				x.Returned = checks.Range{From: first, To: last + 1}
 			}
 		}
 	}

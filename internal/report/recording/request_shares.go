@@ -49,6 +49,7 @@ func (d *described) shareFetch(q *kmsg.ShareFetchRequest, resp *kmsg.ShareFetchR
 				return fmt.Sprintf("%d to %d (delivery %d)", a.FirstOffset, a.LastOffset, a.DeliveryCount)
 			})
 			d.answer("", t.TopicID, p.Partition, cmp.Or(p.ErrorCode, p.AcknowledgeErrorCode), "%s", cmp.Or(few(ranges), "no records"))
+			d.out[d.last("", t.TopicID, p.Partition)].Empty = len(ranges) == 0
 		}
 	}
 }

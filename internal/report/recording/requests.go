@@ -37,6 +37,9 @@ type Request struct {
 	Records   []history.RecordID // the produced records
 	LastEpoch int32              // in the fetch of a follower: the leader epoch of its last record
 	Returned  checks.Range       // the offsets in the response to a fetch
+	Diverged  bool               // the response to a fetch tells a follower to truncate its log
+	Empty     bool               // the response has no records, or no committed offset
+	NoAcks    bool               // it is a Produce with acks=0
 	Query     int64              // the timestamp in ListOffsets: -1 latest, -2 earliest
 }
 

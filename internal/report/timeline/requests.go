@@ -61,7 +61,7 @@ func offsets(x *Request, q *recording.Request) {
 		if q.Partition == "" || q.Code != 0 {
 			return
 		}
-		if x.Text = q.Partition; strings.HasPrefix(q.Result, "offset ") {
+		if x.Text = q.Partition; q.Result != "" && !q.Empty {
 			x.Result = "committed " + q.Result
 		}
 	}
@@ -104,11 +104,11 @@ func (s *subject) concerns(q *recording.Request) bool {
 	}
 	switch {
 	case q.Code != 0:
-	case q.API == "ShareFetch" && q.Fields == "" && (q.Result == "" || q.Result == "no records"):
+	case q.API == "ShareFetch" && q.Fields == "" && (q.Result == "" || q.Empty):
 		return false
-	case q.API == "Heartbeat", q.API == "ShareGroupHeartbeat", q.API == "Produce" && strings.Contains(q.Fields, "acks=0"):
+	case q.API == "Heartbeat", q.API == "ShareGroupHeartbeat", q.NoAcks:
 		return false
-	case q.API == "Fetch" && (strings.HasPrefix(q.Result, "no records") || q.Result == "" && q.Answered > 0):
+	case q.API == "Fetch" && (q.Empty || q.Result == "" && q.Answered > 0):
 		return false
 	case q.API == "Fetch" && s.b.doc.Nodes[from].Kind != "broker" && !s.names(from):
 		return false

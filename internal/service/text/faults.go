@@ -3,6 +3,7 @@ package text
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -119,7 +120,7 @@ func Fault(e ledger.Fault) string {
 		}
 	}
 	is, s := "is", "s"
-	if len(f.Left) > 1 || strings.HasPrefix(who, "all ") {
+	if len(f.Left) > 1 || len(f.Left) == 1 && slices.Contains([]string{faults.Rest, faults.Everyone, faults.Zone}, f.Left[0].Node) {
 		is, s = "are", ""
 	}
 	at, during, restart, delayed := timeWords(f, time.Duration(e.Ended), s)
@@ -134,9 +135,10 @@ func Fault(e ledger.Fault) string {
 
 // targetWords names the targets of a fault. nodes are those that had their roles, if they are known, and rest stands for that role.
 func targetWords(targets []faults.Target, nodes, rest string) string {
+	isBroker := func(t faults.Target) bool { return brokerName.MatchString(t.String()) }
 	text := phrase.List(xslices.Map(targets, func(t faults.Target) string {
 		switch {
-		case brokerName.MatchString(t.String()):
+		case isBroker(t):
 			return "broker " + t.Node
 		case t.Node == faults.Rest:
 			return rest
@@ -149,10 +151,10 @@ func targetWords(targets []faults.Target, nodes, rest string) string {
 		}
 		return t.String()
 	}), "and")
-	if strings.Count(text, "broker n") == len(targets) && len(targets) > 1 {
-		text = "brokers " + strings.ReplaceAll(text, "broker ", "")
+	if len(targets) > 1 && xslices.Count(targets, isBroker) == len(targets) {
+		text = "brokers " + phrase.List(xslices.Map(targets, faults.Target.String), "and")
 	}
-	if nodes != "" && !strings.Contains(text, nodes) {
+	if nodes != "" && !slices.ContainsFunc(targets, func(t faults.Target) bool { return t.String() == nodes }) {
 		text += " (" + nodes + ")"
 	}
 	return text

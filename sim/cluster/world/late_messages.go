@@ -155,6 +155,7 @@ func (m *capturedMessages) begin(from, to engine.NodeID, first func(from, to str
 		m.t.capturing++
 	}
 	e := m.t.FaultLog.event(noteKinds["slow"], from, 0, "sent a message ("+m.class+") to "+m.t.NodeName(to)+" that arrived late")
+	e.Late = true
 	m.t.FaultLog.Emit(e)
 }
 

@@ -54,12 +54,12 @@ func (t *trial) movesPaths() bool {
 var numbers = regexp.MustCompile(`\d+`)
 
 // breaksAlike reports whether the services of a second run get exactly as far as in a run in which they don't work: both have the
-// same headline and the same first crash, apart from times and counts.
+// same kind of failure, error and last words before their first crash, apart from times and counts.
 func breaksAlike(first, second *outcome) bool {
 	describe := func(o *outcome) string {
 		text := fmt.Sprint(o.Verdict(), o.Err, o.FirstCrash)
-		if o.Failure != nil {
-			text += o.Failure.Headline
+		if f := o.Failure; f != nil {
+			text += fmt.Sprintln(f.Kind, f.Key(), f.Service, f.Code)
 		}
 		return numbers.ReplaceAllString(text, "")
 	}

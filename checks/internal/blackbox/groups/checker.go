@@ -307,4 +307,4 @@ func (c *checker) objects(s *groupPartition, offset int64) *checks.Subject {
 	return &checks.Subject{Partition: c.part(s.part).name, Offset: &offset, Group: fmt.Sprint("g", s.group)}
 }
 
-func (c *checker) event(seq int64) string { return partlog.DescribeAt(c.h, seq) }
+func (c *checker) event(seq int64) checks.Evidence { return partlog.DescribeAt(c.h, seq) }

@@ -125,7 +125,7 @@ func (c *checker) onCommitted(e *history.Event) {
 	if rule == "G6" && a.owned || c.marks.ExcuseDuring(rule, s.group, s.part, c.h.At(a.seq).At, e.At) {
 		return
 	}
-	switch events := []string{c.event(a.newer), c.event(a.seq), c.event(e.Seq)}; {
+	switch events := []checks.Evidence{c.event(a.newer), c.event(a.seq), c.event(e.Seq)}; {
 	case a.newer >= 0 && c.a.Described && c.h.At(a.seq).Generation == c.h.At(a.newer).Generation:
 		c.r.g5.As("same-generation").FailWith(e.Seq, e.At, c.objects(s, a.offset), events,
 			"group %d accepted offset %d of %s from client %d, but it had also given the partition to client %d, with the same generation %d",
@@ -295,7 +295,7 @@ func (c *checker) checkRead(s *groupPartition, r *read, latest []int64) {
 		asNone := c.a.Described && r.offset == 0 // some brokers say 0 for a missing offset, which skips no record
 		if r.final && r.offset >= 0 && !asNone && !c.explainedByUnknown(s, r) && !c.excused("G6", s, r.offset) {
 			e := c.h.At(r.to)
-			c.r.g6.As("never-committed").FailWith(e.Seq, e.At, c.objects(s, r.offset), []string{c.event(e.Seq)},
+			c.r.g6.As("never-committed").FailWith(e.Seq, e.At, c.objects(s, r.offset), []checks.Evidence{c.event(e.Seq)},
 				"group %d has committed offset %d of %s at the end, but no client committed it", s.group, r.offset, c.part(s.part).name)
 		}
 		return // the group started according to auto.offset.reset
@@ -311,7 +311,7 @@ func (c *checker) checkRead(s *groupPartition, r *read, latest []int64) {
 		return
 	}
 	e := c.h.At(r.to)
-	events := []string{c.event(done.inv), c.event(done.comp), c.event(r.from), c.event(r.to)}
+	events := []checks.Evidence{c.event(done.inv), c.event(done.comp), c.event(r.from), c.event(r.to)}
 	age := e.At.Sub(done.keptFrom)
 	if !r.none && !r.final && age >= c.kept(s.group) {
 		return // the offset may have expired, so auto.offset.reset applies

@@ -146,7 +146,7 @@ func (c *checker) nextGeneration(g *group, m *member, e *history.Event) {
 	if e.Generation >= known.generation || c.mayBeDeletedBetween(g, known.seq, e.Seq) || c.marks.ExcuseDuring("G4", g.id, checks.Part{}, e.At, e.At) {
 		return
 	}
-	c.r.g4.FailWith(e.Seq, e.At, nil, []string{c.event(g.seq), c.event(m.seq), c.event(e.Seq)},
+	c.r.g4.FailWith(e.Seq, e.At, nil, []checks.Evidence{c.event(g.seq), c.event(m.seq), c.event(e.Seq)},
 		"group %d returned to generation %d: client %d joined it, but a member had already got generation %d before the client sent its request", g.id, e.Generation, e.Client, known.generation)
 }
 
@@ -231,7 +231,7 @@ func (c *checker) twoOwners(s *groupPartition, generation int32, o owner, e *his
 	if c.a.Described && !c.joinedTogether(c.member(s.group, o.client).seq, e) || c.marks.ExcuseDuring("G2", s.group, s.part, e.At, e.At) {
 		return
 	}
-	c.r.g2.As("two-owners").FailWith(e.Seq, e.At, &checks.Subject{Group: fmt.Sprint("g", s.group)}, []string{c.event(o.seq), c.event(e.Seq)},
+	c.r.g2.As("two-owners").FailWith(e.Seq, e.At, &checks.Subject{Group: fmt.Sprint("g", s.group)}, []checks.Evidence{c.event(o.seq), c.event(e.Seq)},
 		"%s has two owners in generation %d of group %d: client %d and client %d", c.part(s.part).name, generation, s.group, o.client, e.Client)
 }
 
@@ -285,7 +285,7 @@ func (c *checker) checkComplete(g *group) {
 	}
 	s := &c.partitions[g.reader-1]
 	o := s.owners[0]
-	c.r.g3.As("no-owner").FailWith(o.seq, c.at, &checks.Subject{Partition: c.part(g.missing).name}, []string{c.event(o.seq)},
+	c.r.g3.As("no-owner").FailWith(o.seq, c.at, &checks.Subject{Partition: c.part(g.missing).name}, []checks.Evidence{c.event(o.seq)},
 		"group %d has no owner for %s, but the group has not changed since %v and client %d owns %s",
 		g.id, c.part(g.missing).name, g.changed, o.client, c.part(s.part).name)
 	g.reader = 0

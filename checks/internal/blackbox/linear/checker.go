@@ -35,7 +35,7 @@ func (m *Partitions) check(p *part, rule *checks.Rule) {
 	for _, d := range p.deliveries.All() {
 		rule.Evaluated++
 		if s := m.sends.At(d.send); d.seq < s.inv {
-			rule.As("read-before-send").FailWith(d.seq, m.events.At(d.seq).At, m.object(p, d.pos), []string{m.event(d.seq), m.event(s.inv)},
+			rule.As("read-before-send").FailWith(d.seq, m.events.At(d.seq).At, m.object(p, d.pos), []checks.Evidence{m.event(d.seq), m.event(s.inv)},
 				"the record in %s at offset %d was delivered before it was sent", m.a.Name(p.key), d.pos)
 		}
 	}
@@ -89,7 +89,7 @@ func (p *part) inFinalLog(d *delivery) bool {
 func (m *Partitions) scan(p *part, rule *checks.Rule) {
 	lateAppend, lateList := int64(-1), int64(-1)
 	fail := func(comp, inv, pos int64) {
-		rule.As("order").FailWith(comp, m.events.At(comp).At, m.object(p, pos), []string{m.event(comp), m.event(inv)},
+		rule.As("order").FailWith(comp, m.events.At(comp).At, m.object(p, pos), []checks.Evidence{m.event(comp), m.event(inv)},
 			"an operation at offset %d of %s completed (event %d) before an operation at a lower offset was invoked (event %d)",
 			pos, m.a.Name(p.key), comp, inv)
 	}
@@ -120,4 +120,4 @@ func (m *Partitions) object(p *part, o int64) *checks.Subject {
 	return checks.AtOffset(m.a.Name(p.key), o)
 }
 
-func (m *Partitions) event(seq int64) string { return partlog.Describe(m.events.At(seq)) }
+func (m *Partitions) event(seq int64) checks.Evidence { return partlog.Describe(m.events.At(seq)) }

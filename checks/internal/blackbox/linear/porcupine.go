@@ -393,7 +393,7 @@ func (m *Partitions) search(p *part, w slice, o Options, op *SearchResult, rule 
 				first = min(first, w.event(&o))
 			}
 		}
-		rule.As("no-order").FailWith(first, m.events.At(first).At, &checks.Subject{Partition: m.a.Name(p.key)}, []string{m.event(first)},
+		rule.As("no-order").FailWith(first, m.events.At(first).At, &checks.Subject{Partition: m.a.Name(p.key)}, []checks.Evidence{m.event(first)},
 			"no order of %d operations of %s, from event %d on, agrees with real time and with their offsets: the search could order only the first %d records of the final log",
 			len(w.ops), m.a.Name(p.key), first, max(reached, w.start))
 	}

@@ -356,4 +356,4 @@ func (p *part) objects(o int64) *checks.Subject { return checks.AtOffset(p.name,
 func (c *checker) name(op int32) string { return c.ops.At(op).id.Name() }
 
 // event describes one event of the history for a violation.
-func (c *checker) event(seq int64) string { return DescribeAt(c.h, seq) }
+func (c *checker) event(seq int64) checks.Evidence { return DescribeAt(c.h, seq) }

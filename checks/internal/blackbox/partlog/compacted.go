@@ -129,7 +129,7 @@ func (c *checker) finishSkipped(p *part) {
 		if e.Committed && c.aborted(p, s.op) || c.goneBy(p, s.op, o, e) || c.mayBeDeleted(p, o, c.ops.At(s.op), e.At) {
 			continue
 		}
-		c.r.l6.As("compacted-early").FailWith(e.Seq, e.At, p.objects(o), []string{c.event(c.ops.At(s.op).inv), Describe(e)},
+		c.r.l6.As("compacted-early").FailWith(e.Seq, e.At, p.objects(o), []checks.Evidence{c.event(c.ops.At(s.op).inv), Describe(e)},
 			"consumer session %d skipped %s in %s at offset %d, but compaction could not have removed it yet: min.compaction.lag.ms had not passed for any later record with its key",
 			e.Session, c.name(s.op), p.name, o)
 	}

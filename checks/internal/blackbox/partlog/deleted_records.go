@@ -82,7 +82,7 @@ func (c *checker) onDeleted(e *history.Event) {
 	p := &c.parts[q.part]
 	c.r.l11.Evaluated++
 	if e.Offset < q.offset {
-		c.r.l11.FailWith(e.Seq, e.At, p.objects(e.Offset), []string{c.event(q.seq), Describe(e)},
+		c.r.l11.FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{c.event(q.seq), Describe(e)},
 			"DeleteRecords for %s up to offset %d succeeded, but the response has low watermark %d", p.name, q.offset, e.Offset)
 	}
 	p.deleted = append(p.deleted, deletion{q.seq, c.h.At(q.seq).At, e.Seq, max(q.offset, e.Offset), e.LeaderEpoch, p.lastEpochLed(e.LeaderEpoch)})
@@ -107,7 +107,7 @@ func (c *checker) checkDeleted(p *part, e *history.Event, q *query, from int64) 
 		if from >= d.to || p.nonISRLeader(d.epoch, q.epoch) {
 			continue
 		}
-		c.r.l11.FailWith(e.Seq, e.At, p.objects(from), append([]string{c.event(d.seq)}, c.queryEvents(q)...),
+		c.r.l11.FailWith(e.Seq, e.At, p.objects(from), append([]checks.Evidence{c.event(d.seq)}, c.queryEvents(q)...),
 			"the leader in leader epoch %d returns records of %s from offset %d on, but DeleteRecords had deleted all records below offset %d before",
 			q.epoch, p.name, from, d.to)
 		return
@@ -144,7 +144,7 @@ func (c *checker) countRestored(p *part, r checks.Range, cause int) {
 func (c *checker) checkEarliest(p *part, e *history.Event, q *query) {
 	for _, m := range q.earliest {
 		if m.epoch == q.epoch && m.value > q.value {
-			c.design.offsets.FailWith(e.Seq, e.At, p.objects(q.value), []string{c.event(q.seq), Describe(e)},
+			c.design.offsets.FailWith(e.Seq, e.At, p.objects(q.value), []checks.Evidence{c.event(q.seq), Describe(e)},
 				"the earliest offset of %s decreased within leader epoch %d: a query returned %d, but an earlier one had returned %d", p.name, q.epoch, q.value, m.value)
 		}
 	}
@@ -157,7 +157,7 @@ func (c *checker) checkEarliest(p *part, e *history.Event, q *query) {
 func (c *checker) startsTooLate(p *part, e *history.Event, start int64) bool {
 	o, found := c.firstUndeleted(p, 0, start, e)
 	if found {
-		c.r.l8.As("starts-late").FailWith(e.Seq, e.At, p.objects(o), []string{Describe(e)},
+		c.r.l8.As("starts-late").FailWith(e.Seq, e.At, p.objects(o), []checks.Evidence{Describe(e)},
 			"the log of %s starts at offset %d, but neither retention nor DeleteRecords permits the deletion of the record at offset %d", p.name, start, o)
 	}
 	return found
@@ -166,7 +166,7 @@ func (c *checker) startsTooLate(p *part, e *history.Event, start int64) bool {
 // checkReset checks an offset reset of a consumer when the log start may have advanced past its position.
 func (c *checker) checkReset(p *part, e *history.Event, was int64) {
 	if o, found := c.firstRequired(p, was, was+1, e); found {
-		c.r.l6.As("out-of-range").FailWith(e.Seq, e.At, p.objects(o), []string{Describe(e)},
+		c.r.l6.As("out-of-range").FailWith(e.Seq, e.At, p.objects(o), []checks.Evidence{Describe(e)},
 			"consumer session %d got an out-of-range error for %s at offset %d, but neither retention nor DeleteRecords permits the deletion of that record",
 			e.Session, p.name, was)
 	} else if e.Offset > was {

@@ -4,21 +4,24 @@ import (
 	"fmt"
 	"strconv"
 
+	"trial/checks"
 	"trial/checks/history"
 )
 
 var outcomes = [...]string{"open", "acknowledged", "rejected", "outcome unknown"}
 
 // DescribeAt is Describe for the event with a Seq, which may not exist.
-func DescribeAt(h *history.History, seq int64) string {
+func DescribeAt(h *history.History, seq int64) checks.Evidence {
 	if seq < 0 || seq >= h.Len() {
-		return "never"
+		return checks.Evidence{Seq: -1, Text: "never"}
 	}
 	return Describe(h.At(seq))
 }
 
-// Describe returns a short text for an event of a history.
-func Describe(e *history.Event) string {
+// Describe returns an event of a history with a short text.
+func Describe(e *history.Event) checks.Evidence { return checks.Evidence{Seq: e.Seq, Text: textOf(e)} }
+
+func textOf(e *history.Event) string {
 	head := fmt.Sprintf("event %d at %v: client %d ", e.Seq, e.At, e.Client)
 	outcome := ""
 	if int(e.Outcome) < len(outcomes) {

@@ -150,7 +150,7 @@ func (c *checker) lostAcksAll(p *part, pos int32) {
 		return
 	}
 	done := c.h.At(o.comp)
-	events := []string{c.event(o.inv), Describe(done), c.inFinalLog(p, o.acked)}
+	events := []checks.Evidence{c.event(o.inv), Describe(done), c.inFinalLog(p, o.acked)}
 	if done.Offset == WrongOffset {
 		c.r.l3.As("missing").FailWith(done.Seq, done.At, &checks.Subject{Partition: p.name}, events[:2],
 			"%s was acknowledged with acks=all in %s, but it is not in the final log at any offset", o.id.Name(), p.name)
@@ -181,7 +181,7 @@ func (c *checker) lostAcks1(p *part, pos int32) {
 		return
 	}
 	done := c.h.At(o.comp)
-	c.r.l10.As("missing").FailWith(done.Seq, done.At, p.objects(o.acked), []string{c.event(o.inv), Describe(done), c.inFinalLog(p, o.acked)},
+	c.r.l10.As("missing").FailWith(done.Seq, done.At, p.objects(o.acked), []checks.Evidence{c.event(o.inv), Describe(done), c.inFinalLog(p, o.acked)},
 		"%s was acknowledged with acks=1 in %s at offset %d, but there the final log has %s, and no leader change or crash explains the loss",
 		o.id.Name(), p.name, o.acked, c.content(p, o.acked))
 }
@@ -224,7 +224,7 @@ func (c *checker) lostAcks0(p *part, pos int32) {
 		return
 	}
 	done := c.h.At(o.comp)
-	c.design.acksZero.FailWith(done.Seq, done.At, &checks.Subject{Partition: p.name}, []string{c.event(o.inv), Describe(done)},
+	c.design.acksZero.FailWith(done.Seq, done.At, &checks.Subject{Partition: p.name}, []checks.Evidence{c.event(o.inv), Describe(done)},
 		"%s was sent with acks=0 to %s, but it is not in the final log, although there was no fault and no leader change",
 		o.id.Name(), p.name)
 }
@@ -237,7 +237,7 @@ func (c *checker) orderOfUnknown(p *part, o *op) {
 	}
 	c.r.l4.Evaluated++
 	if floor := p.clamp(o.floor, c.h.Len()); o.first <= floor {
-		c.r.l4.As("below-committed").FailWith(c.seq, c.ev.At, p.objects(o.first), []string{c.event(o.inv), c.firstObservation(p, o.first, 0)},
+		c.r.l4.As("below-committed").FailWith(c.seq, c.ev.At, p.objects(o.first), []checks.Evidence{c.event(o.inv), c.firstObservation(p, o.first, 0)},
 			"%s is in %s at offset %d, but offset %d had been committed before it was sent",
 			o.id.Name(), p.name, o.first, floor)
 	}
@@ -258,7 +258,7 @@ func (c *checker) finishDelivered(p *part) {
 			return
 		}
 		seen := c.h.At(int64(delivered) - 1)
-		c.r.l7.As("missing").FailWith(seen.Seq, seen.At, p.objects(o), []string{c.event(c.ops.At(pos).inv), Describe(seen), c.inFinalLog(p, o)},
+		c.r.l7.As("missing").FailWith(seen.Seq, seen.At, p.objects(o), []checks.Evidence{c.event(c.ops.At(pos).inv), Describe(seen), c.inFinalLog(p, o)},
 			"%s was delivered from %s at offset %d, but there the final log has %s", c.name(pos), p.name, o, c.content(p, o))
 	}
 	for o, s := range p.slots.All() {
@@ -299,7 +299,7 @@ func (c *checker) finishGaps(p *part) {
 			to = min(to, p.first)
 		}
 		if o, found := c.firstRequired(p, g.from, to, e); found {
-			c.r.l6.As("skipped-deleted").FailWith(e.Seq, e.At, p.objects(o), []string{Describe(e)},
+			c.r.l6.As("skipped-deleted").FailWith(e.Seq, e.At, p.objects(o), []checks.Evidence{Describe(e)},
 				"consumer session %d moved in %s from offset %d to %d and skipped the record at offset %d, but neither retention nor DeleteRecords permits its deletion",
 				g.session, p.name, g.from, g.to, o)
 		} else if skipped := vis.Get(min(g.to, n)) - vis.Get(min(g.from, n)); skipped > 0 && !begins {
@@ -307,7 +307,7 @@ func (c *checker) finishGaps(p *part) {
 			for p.dump.At(o).op == 0 {
 				o++
 			}
-			c.r.l6.As("skipped").FailWith(e.Seq, e.At, p.objects(o), []string{Describe(e)},
+			c.r.l6.As("skipped").FailWith(e.Seq, e.At, p.objects(o), []checks.Evidence{Describe(e)},
 				"consumer session %d moved in %s from offset %d to %d and skipped %d records; the first one is %s at offset %d",
 				g.session, p.name, g.from, g.to, skipped, c.name(p.dump.At(o).op), o)
 		}
@@ -399,7 +399,7 @@ func (c *checker) finishOrder(p *part) {
 			continue
 		}
 		e := c.h.At(s.comp)
-		c.r.l4.As("producer-order").FailWith(e.Seq, e.At, p.objects(o), []string{c.event(s.inv), c.event(first.inv), c.event(first.comp), Describe(e)},
+		c.r.l4.As("producer-order").FailWith(e.Seq, e.At, p.objects(o), []checks.Evidence{c.event(s.inv), c.event(first.inv), c.event(first.comp), Describe(e)},
 			"%s was sent before %s, but is after it in %s (offsets %d and %d), although the producer %s",
 			s.id.Name(), first.id.Name(), p.name, o, first.acked, whyOrdered(s))
 	}
@@ -444,8 +444,8 @@ func (c *checker) content(p *part, o int64) string {
 	return fmt.Sprintf("%s of leader epoch %d", c.name(p.dump.At(o).op), p.dump.At(o).epoch)
 }
 
-func (c *checker) inFinalLog(p *part, o int64) string {
-	return fmt.Sprintf("final log of %s at offset %d: %s", p.name, o, c.content(p, o))
+func (c *checker) inFinalLog(p *part, o int64) checks.Evidence {
+	return checks.Evidence{Seq: -1, Text: fmt.Sprintf("final log of %s at offset %d: %s", p.name, o, c.content(p, o))}
 }
 
 func (c *checker) finishTallies() {

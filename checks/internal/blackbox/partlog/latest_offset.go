@@ -46,7 +46,7 @@ func (c *checker) finishLatest(p *part) {
 	}
 }
 
-func (c *checker) endsEarly(p *part, e *history.Event, latest, offset int64, events ...string) {
+func (c *checker) endsEarly(p *part, e *history.Event, latest, offset int64, events ...checks.Evidence) {
 	excused := c.marks.Excuse("L8", 0, p.key, marks.All)
 	if !excused {
 		c.r.l8.As("ends-early").FailWith(e.Seq, e.At, p.objects(offset), events,

@@ -210,7 +210,7 @@ func isolation(committed bool) int {
 
 func (c *checker) notDecreasing(p *part, e *history.Event, q *query, before []epochMax, what, to string) {
 	if floor, by := p.upTo(before, q.epoch); q.value < floor {
-		c.design.offsets.FailWith(e.Seq, e.At, p.objects(q.value), []string{c.event(q.seq), Describe(e)},
+		c.design.offsets.FailWith(e.Seq, e.At, p.objects(q.value), []checks.Evidence{c.event(q.seq), Describe(e)},
 			"the %s of %s decreased: a query returned %d in leader epoch %d, but an earlier one had returned %d%s in leader epoch %d",
 			what, p.name, q.value, q.epoch, floor, to, by)
 	}
@@ -254,7 +254,7 @@ func (c *checker) secondAck(e *history.Event, o *op) {
 	}
 	c.r.l4.Evaluated++
 	if o.acked <= o.floor1 {
-		c.r.l4.As("below-acked").FailWith(e.Seq, e.At, p.objects(o.acked), []string{c.event(o.inv), Describe(e), c.firstObservation(p, o.floor1, 0)},
+		c.r.l4.As("below-acked").FailWith(e.Seq, e.At, p.objects(o.acked), []checks.Evidence{c.event(o.inv), Describe(e), c.firstObservation(p, o.floor1, 0)},
 			"%s is in %s at offset %d, but offset %d had been acknowledged before it was sent, and is in the final log, too",
 			o.id.Name(), p.name, o.acked, o.floor1)
 	}
@@ -295,7 +295,7 @@ func (c *checker) secondQuery(q *query) {
 		return
 	}
 	at := func() clock.Instant { return c.h.At(q.responseSeq).At }
-	events := func() []string { return c.queryEvents(q) }
+	events := func() []checks.Evidence { return c.queryEvents(q) }
 	c.r.l8.Evaluated++
 	if q.value > p.dumpEnd && q.responseSeq < p.dumpSeq && len(p.ends) == 0 {
 		c.design.offsets.FailWith(q.responseSeq, at(), p.objects(q.value), events(), "a query returned offset %d for %s, but the log ends at offset %d",
@@ -322,11 +322,11 @@ func (c *checker) secondQuery(q *query) {
 }
 
 // queryEvents describes a query. The event of a fetch contains both request and response.
-func (c *checker) queryEvents(q *query) []string {
+func (c *checker) queryEvents(q *query) []checks.Evidence {
 	if c.h.At(q.responseSeq).Kind == history.Fetched {
-		return []string{c.event(q.responseSeq)}
+		return []checks.Evidence{c.event(q.responseSeq)}
 	}
-	return []string{c.event(q.seq), c.event(q.responseSeq)}
+	return []checks.Evidence{c.event(q.seq), c.event(q.responseSeq)}
 }
 
 // tally counts the outcomes of one loss case, with one example.

@@ -3,6 +3,7 @@ package partlog
 import (
 	"fmt"
 
+	"trial/checks"
 	"trial/checks/history"
 )
 
@@ -46,7 +47,7 @@ func (c *checker) checkWanted(p *part, e *history.Event) {
 		why, since = "its seek had not set the position yet", x.seek
 	}
 	if since != 0 {
-		c.r.l6.As("after-seek-or-pause").FailWith(e.Seq, e.At, p.objects(e.Offset), []string{c.event(since - 1), Describe(e)},
+		c.r.l6.As("after-seek-or-pause").FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{c.event(since - 1), Describe(e)},
 			"consumer session %d got a record from %s at offset %d, but %s", e.Session, p.name, e.Offset, why)
 	}
 }
@@ -72,7 +73,7 @@ func (c *checker) endSeek(p *part, e *history.Event) {
 	wrong := seek.Query == 0 && e.Offset != seek.Offset
 	startsAtZero := !p.mayDelete() && len(p.ends) == 0 && !c.a.Described
 	if wrong || seek.Query == -2 && e.Offset > 0 && startsAtZero {
-		c.r.l6.As("wrong-seek").FailWith(e.Seq, e.At, p.objects(e.Offset), []string{Describe(&seek), Describe(e)},
+		c.r.l6.As("wrong-seek").FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{Describe(&seek), Describe(e)},
 			"consumer session %d continues in %s at offset %d, but its latest seek was to %s", e.Session, p.name, e.Offset, sought(&seek))
 	}
 }

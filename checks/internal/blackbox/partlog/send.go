@@ -89,7 +89,7 @@ func (c *checker) onAck(e *history.Event, o *op) {
 	}
 	c.r.l4.Evaluated++
 	if floor := p.clamp(o.floor, e.Seq); e.Offset <= floor {
-		c.r.l4.As("acked-below-committed").FailWith(e.Seq, e.At, p.objects(e.Offset), []string{c.event(o.inv), Describe(e)},
+		c.r.l4.As("acked-below-committed").FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{c.event(o.inv), Describe(e)},
 			"%s was acknowledged in %s at offset %d, but offset %d had been committed before it was sent",
 			o.id.Name(), p.name, e.Offset, floor)
 	}
@@ -129,14 +129,14 @@ func (c *checker) observe(p *part, offset int64, pos, epoch int32, delivered int
 	case s.op == 0 || s.weak:
 		*s = slot{op: pos, epoch: epoch, delivered: delivered}
 	case s.op != pos:
-		c.r.l1.As("two-records").FailWith(c.seq, c.ev.At, p.objects(offset), []string{c.firstObservation(p, offset, s.op), Describe(c.ev)},
+		c.r.l1.As("two-records").FailWith(c.seq, c.ev.At, p.objects(offset), []checks.Evidence{c.firstObservation(p, offset, s.op), Describe(c.ev)},
 			"offset %d of %s has two different records: %s and %s", offset, p.name, c.name(s.op), o.id.Name())
 		if s.delivered > 0 {
 			p.mustExist = append(p.mustExist, mustExist{offset, s.op, s.delivered})
 		}
 		*s = slot{op: pos, epoch: epoch, delivered: delivered}
 	case epoch >= 0 && s.epoch >= 0 && s.epoch != epoch:
-		c.design.oneEpoch.FailWith(c.seq, c.ev.At, p.objects(offset), []string{Describe(c.ev)},
+		c.design.oneEpoch.FailWith(c.seq, c.ev.At, p.objects(offset), []checks.Evidence{Describe(c.ev)},
 			"%s in %s at offset %d was read with leader epoch %d and with leader epoch %d",
 			o.id.Name(), p.name, offset, s.epoch, epoch)
 	default:
@@ -171,10 +171,10 @@ func (c *checker) count(p *part, pos int32, offset int64) {
 	attempts := max(o.attempts, 1)
 	switch {
 	case o.idem && !((p.stateLost(o) || c.copyDeleted(p, o) || o.renumbered || o.disputed && c.mayRejectRetry(p, o, offset)) && o.copies <= attempts):
-		c.r.l2.As("idempotent").FailWith(c.seq, c.ev.At, p.objects(offset), []string{c.event(o.inv), c.firstObservation(p, o.first, 0), Describe(c.ev)},
+		c.r.l2.As("idempotent").FailWith(c.seq, c.ev.At, p.objects(offset), []checks.Evidence{c.event(o.inv), c.firstObservation(p, o.first, 0), Describe(c.ev)},
 			"%s of an idempotent producer is in %s twice, at offsets %d and %d", o.id.Name(), p.name, o.first, offset)
 	case o.copies > attempts:
-		c.r.l2.As("more-than-sent").FailWith(c.seq, c.ev.At, p.objects(offset), []string{c.event(o.inv), Describe(c.ev)},
+		c.r.l2.As("more-than-sent").FailWith(c.seq, c.ev.At, p.objects(offset), []checks.Evidence{c.event(o.inv), Describe(c.ev)},
 			"%s is in %s %d times, for example at offsets %d and %d, but the producer sent it only %d times",
 			o.id.Name(), p.name, o.copies, o.first, offset, attempts)
 	case o.idem && !p.stateLost(o) && !c.copyDeleted(p, o):
@@ -246,9 +246,9 @@ func (c *checker) leaderEnded(p *part, after int64) bool {
 const maxSearches = 256
 
 // firstObservation describes the first event that showed a record at an offset.
-func (c *checker) firstObservation(p *part, offset int64, pos int32) string {
+func (c *checker) firstObservation(p *part, offset int64, pos int32) checks.Evidence {
 	if c.searches++; c.searches > maxSearches {
-		return ""
+		return checks.Evidence{Seq: -1}
 	}
 	for e := range c.h.All() {
 		if e.Seq > c.seq {
@@ -268,12 +268,12 @@ func (c *checker) firstObservation(p *part, offset int64, pos int32) string {
 			}
 		}
 	}
-	return "not observed before"
+	return checks.Evidence{Seq: -1, Text: "not observed before"}
 }
 
 func (c *checker) failedRead(o *op, seq int64) {
 	p := &c.parts[o.part]
-	c.r.l5.As("rejected").FailWith(seq, c.h.At(seq).At, p.objects(o.first), []string{c.event(o.inv), c.event(o.comp), c.firstObservation(p, o.first, 0)},
+	c.r.l5.As("rejected").FailWith(seq, c.h.At(seq).At, p.objects(o.first), []checks.Evidence{c.event(o.inv), c.event(o.comp), c.firstObservation(p, o.first, 0)},
 		"%s was rejected, but it was read from %s at offset %d", o.id.Name(), p.name, o.first)
 }
 

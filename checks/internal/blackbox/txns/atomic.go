@@ -32,7 +32,7 @@ func (c *checker) finishTxn(t *txn) {
 	}
 	if t.read >= 0 && t.result() == aborted {
 		e := c.h.At(t.read)
-		c.r.t2.As("aborted").FailWith(t.read, e.At, c.parts[c.part(e)].objects(e.Offset), []string{c.event(t.begun), c.event(t.commit), c.event(t.read)},
+		c.r.t2.As("aborted").FailWith(t.read, e.At, c.parts[c.part(e)].objects(e.Offset), []checks.Evidence{c.event(t.begun), c.event(t.commit), c.event(t.read)},
 			"a read_committed consumer got %s of transaction %d, but the transaction was aborted", e.Record.Name(), t.name)
 	}
 }
@@ -46,7 +46,7 @@ func (t *txn) whyAborted() string {
 
 func (c *checker) partial(t *txn, code, format string, args ...any) {
 	var about *checks.Subject
-	var events []string
+	var events []checks.Evidence
 	records := []int32{t.shown, t.hidden}
 	if c.a.Described && t.response() != aborted { // its story and its possible cause are in the partition of the first one
 		records = []int32{t.hidden, t.shown}
@@ -96,7 +96,7 @@ func (c *checker) finishOpen(p *part) {
 		return
 	}
 	e := c.h.At(p.rc.seq)
-	c.r.v6.As("still-open").FailWith(e.Seq, e.At, p.objects(p.rc.end), []string{c.event(t.begun), c.event(t.last), c.event(e.Seq)},
+	c.r.v6.As("still-open").FailWith(e.Seq, e.At, p.objects(p.rc.end), []checks.Evidence{c.event(t.begun), c.event(t.last), c.event(e.Seq)},
 		"transaction %d is still open: the last stable offset of %s is %d, but the log ends at offset %d and the client sent the last request of the transaction at %v",
 		t.name, p.name, p.rc.end, p.ru.end, c.h.At(t.last).At)
 }

@@ -1,6 +1,9 @@
 package txns
 
-import "trial/checks/history"
+import (
+	"trial/checks"
+	"trial/checks/history"
+)
 
 // finishTransfers checks T8 for records that are transfers. The sum of all accounts is 0 at the start,
 // so it must be 0 in the final read_committed read.
@@ -37,7 +40,7 @@ func (c *checker) finishTransfers() {
 	for i := range of {
 		if t := &c.txns[i]; i > 0 && of[i] != 0 {
 			e := c.h.At(t.last)
-			c.r.t8.As("wrong-sum").FailWith(e.Seq, e.At, nil, []string{c.event(t.begun), c.event(t.last)},
+			c.r.t8.As("wrong-sum").FailWith(e.Seq, e.At, nil, []checks.Evidence{c.event(t.begun), c.event(t.last)},
 				"the sum of all accounts is %d, but it must be 0: read_committed consumers see only a part of transaction %d, whose visible transfers have the sum %d", total, t.name, of[i])
 			return
 		}

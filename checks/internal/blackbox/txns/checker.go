@@ -263,7 +263,7 @@ func (c *checker) txn(name int64) int32 {
 	return c.txnOf[name]
 }
 
-func (c *checker) event(seq int64) string { return partlog.DescribeAt(c.h, seq) }
+func (c *checker) event(seq int64) checks.Evidence { return partlog.DescribeAt(c.h, seq) }
 
 // put stores v at index i. It appends zeros if s is too short.
 func put(s []int32, i int64, v int32) []int32 {

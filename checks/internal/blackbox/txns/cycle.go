@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"trial/checks"
 	"trial/checks/history"
 )
 
@@ -110,7 +111,8 @@ func (w *walk) enter(v int32) {
 }
 
 func (c *checker) cyclic(members []int32) {
-	var names, events []string
+	var names []string
+	var events []checks.Evidence
 	for _, i := range members[:min(len(members), 8)] {
 		names = append(names, fmt.Sprint(c.txns[i].name))
 		events = append(events, c.event(c.txns[i].commit))

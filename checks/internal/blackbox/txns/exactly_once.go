@@ -174,7 +174,7 @@ func (c *checker) output(pos int32) {
 		if int64(len(f.outputs)) > at && f.outputs[at] != 0 && at < f.back && !c.excused("T8", f, at) {
 			first := c.records.At(f.outputs[at])
 			e := c.h.At(r.inv)
-			c.r.t8.As("twice").FailWith(e.Seq, e.At, c.parts[f.part].objects(at), []string{c.event(first.inv), c.event(r.inv), c.event(c.txns[r.txn].commit)},
+			c.r.t8.As("twice").FailWith(e.Seq, e.At, c.parts[f.part].objects(at), []checks.Evidence{c.event(first.inv), c.event(r.inv), c.event(c.txns[r.txn].commit)},
 				"group %d processed %s in %s at offset %d twice: transaction %d wrote %s for it, and transaction %d wrote %s",
 				f.group, from.id.Name(), c.parts[f.part].name, at, c.txns[first.txn].name, c.where(first), c.txns[r.txn].name, c.where(r))
 			return
@@ -214,10 +214,10 @@ func (c *checker) finishInputRanges(f *groupInput, feed int32) {
 		e := c.h.At(t.last)
 		switch {
 		case s.hi >= s.offset && !c.excused("T8", f, s.offset):
-			c.r.t8.As("offset-too-low").FailWith(e.Seq, e.At, c.parts[f.part].objects(s.hi), []string{c.event(t.commit)},
+			c.r.t8.As("offset-too-low").FailWith(e.Seq, e.At, c.parts[f.part].objects(s.hi), []checks.Evidence{c.event(t.commit)},
 				"transaction %d of group %d processed the record in %s at offset %d, but committed only offset %d", t.name, f.group, c.parts[f.part].name, s.hi, s.offset)
 		case s.lo >= 0 && s.lo < lastCommitted && !c.excused("T8", f, s.lo):
-			c.r.t8.As("below-committed").FailWith(e.Seq, e.At, c.parts[f.part].objects(s.lo), []string{c.event(t.commit)},
+			c.r.t8.As("below-committed").FailWith(e.Seq, e.At, c.parts[f.part].objects(s.lo), []checks.Evidence{c.event(t.commit)},
 				"transaction %d of group %d processed the record in %s at offset %d, but an earlier transaction had already committed offset %d", t.name, f.group, c.parts[f.part].name, s.lo, lastCommitted)
 		}
 		lastCommitted = max(lastCommitted, s.offset)
@@ -249,10 +249,10 @@ func (c *checker) finishInput(f *groupInput, open []int64, complete bool) {
 	}
 	c.r.t1.Evaluated++
 	if f.final < last && !c.excused("T1", f, last) {
-		c.r.t1.As("offsets-lost").FailWith(e.Seq, e.At, p.objects(f.final), []string{c.event(c.txns[by].commit), c.event(f.seq)},
+		c.r.t1.As("offsets-lost").FailWith(e.Seq, e.At, p.objects(f.final), []checks.Evidence{c.event(c.txns[by].commit), c.event(f.seq)},
 			"transaction %d was committed with offset %d of %s for group %d, but the committed offset of the group is %d", c.txns[by].name, last, p.name, f.group, f.final)
 	} else if f.final > last && !slices.Contains(open, f.final) && !c.excused("T1", f, f.final) {
-		c.r.t1.As("offsets-uncommitted").FailWith(e.Seq, e.At, p.objects(f.final), []string{c.event(f.seq)},
+		c.r.t1.As("offsets-uncommitted").FailWith(e.Seq, e.At, p.objects(f.final), []checks.Evidence{c.event(f.seq)},
 			"group %d has committed offset %d of %s, but no committed transaction contains it; the last one contains offset %d", f.group, f.final, p.name, last)
 	}
 	visible := p.rc.log
@@ -265,7 +265,7 @@ func (c *checker) finishInput(f *groupInput, open []int64, complete bool) {
 		}
 		c.r.t8.Evaluated++
 		r := c.records.At(pos)
-		c.r.t8.As("output-without-offset").FailWith(e.Seq, e.At, p.objects(int64(at)), []string{c.event(r.inv), c.event(c.txns[r.txn].commit), c.event(f.seq)},
+		c.r.t8.As("output-without-offset").FailWith(e.Seq, e.At, p.objects(int64(at)), []checks.Evidence{c.event(r.inv), c.event(c.txns[r.txn].commit), c.event(f.seq)},
 			"transaction %d wrote %s for the record in %s at offset %d, but the committed offset of group %d is only %d, so the record will be processed again",
 			c.txns[r.txn].name, c.where(r), p.name, at, f.group, f.final)
 	}
@@ -278,7 +278,7 @@ func (c *checker) finishInput(f *groupInput, open []int64, complete bool) {
 		}
 		c.evaluate(f, at)
 		if (at >= int64(len(f.outputs)) || f.outputs[at] == 0) && !f.wasSkipped(at) && !c.excused("T8", f, at) {
-			c.r.t8.As("offset-without-output").FailWith(e.Seq, e.At, p.objects(at), []string{c.event(c.records.At(visible[at]).inv), c.event(f.seq)},
+			c.r.t8.As("offset-without-output").FailWith(e.Seq, e.At, p.objects(at), []checks.Evidence{c.event(c.records.At(visible[at]).inv), c.event(f.seq)},
 				"group %d has committed offset %d of %s, but no committed transaction contains an output for %s", f.group, f.final, p.name, c.where(c.records.At(visible[at])))
 		}
 	}

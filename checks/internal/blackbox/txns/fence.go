@@ -1,6 +1,9 @@
 package txns
 
-import "trial/checks/history"
+import (
+	"trial/checks"
+	"trial/checks/history"
+)
 
 // producer is the identity of a producer instance at the brokers.
 type producer struct {
@@ -37,7 +40,7 @@ func (c *checker) onReady(e *history.Event) {
 	}
 	c.r.p4.Evaluated++
 	if other, found := c.taken[producer{id: p.id, epoch: p.epoch}]; found && other != int32(in)+1 {
-		c.r.p4.FailWith(e.Seq, e.At, nil, []string{c.event(e.Seq)},
+		c.r.p4.FailWith(e.Seq, e.At, nil, []checks.Evidence{c.event(e.Seq)},
 			"producer id %d with producer epoch %d was assigned to producer instance %d, but it belongs to instance %d", p.id, p.epoch, in, other-1)
 	}
 	c.taken[producer{id: p.id, epoch: p.epoch}] = int32(in) + 1
@@ -73,6 +76,6 @@ func (c *checker) checkFenced(fencer int32, invoked int64, e *history.Event, cod
 		return
 	}
 	by := &c.producers[fencer-1]
-	c.r.t5.As(code).FailWith(e.Seq, e.At, nil, []string{c.event(c.ids[c.idOf[by.key]].ready), c.event(invoked), c.event(e.Seq)},
+	c.r.t5.As(code).FailWith(e.Seq, e.At, nil, []checks.Evidence{c.event(c.ids[c.idOf[by.key]].ready), c.event(invoked), c.event(e.Seq)},
 		format+", but producer instance %d had fenced the producer before the request (producer id %d, producer epoch %d)", append(args, fencer-1, by.id, by.epoch)...)
 }

@@ -54,7 +54,7 @@ func (c *checker) onDelivered(e *history.Event) {
 	c.r.t2.Evaluated++
 	t := &c.txns[r.txn]
 	if t.commit < 0 {
-		c.r.t2.As("open").FailWith(e.Seq, e.At, p.objects(e.Offset), []string{c.event(t.begun), c.event(r.inv), c.event(t.last), c.event(e.Seq)},
+		c.r.t2.As("open").FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{c.event(t.begun), c.event(r.inv), c.event(t.last), c.event(e.Seq)},
 			"a read_committed consumer got %s from %s at offset %d, but no client had requested the commit of its transaction %d", r.id.Name(), p.name, e.Offset, t.name)
 		return
 	}
@@ -107,7 +107,7 @@ func (c *checker) finishStream(p *part) {
 		seen[o+1]++
 		if other := p.ru.at(int64(o)); p.ru.done && other != pos && (other != 0 || p.complete && int64(o) < p.ru.end) {
 			e := c.h.At(p.rc.seq)
-			c.r.t3.As("reads-differ").FailWith(e.Seq, e.At, p.objects(int64(o)), []string{c.event(c.records.At(pos).inv)},
+			c.r.t3.As("reads-differ").FailWith(e.Seq, e.At, p.objects(int64(o)), []checks.Evidence{c.event(c.records.At(pos).inv)},
 				"%s has at offset %d %s for read_committed consumers, but %s for read_uncommitted consumers", p.name, o, c.records.At(pos).id.Name(), c.content(other))
 		}
 	}
@@ -122,7 +122,7 @@ func (c *checker) finishStream(p *part) {
 			from++
 		}
 		e := c.h.At(g.seq)
-		c.r.t3.As("skipped").FailWith(e.Seq, e.At, p.objects(from), []string{c.event(c.records.At(p.rc.log[from]).inv), c.event(g.seq)},
+		c.r.t3.As("skipped").FailWith(e.Seq, e.At, p.objects(from), []checks.Evidence{c.event(c.records.At(p.rc.log[from]).inv), c.event(g.seq)},
 			"consumer session %d moved in %s from offset %d to %d and skipped %d committed records; the first one is %s at offset %d",
 			g.session, p.name, g.from, g.to, skipped, c.records.At(p.rc.log[from]).id.Name(), from)
 	}

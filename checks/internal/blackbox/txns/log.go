@@ -132,7 +132,7 @@ func (c *checker) onDumped(e *history.Event) {
 	}
 	c.r.t3.Evaluated++
 	if e.Offset < int64(len(p.rc.cur)) {
-		c.r.t3.As("final-read-order").FailWith(e.Seq, e.At, p.objects(e.Offset), []string{c.event(e.Seq)},
+		c.r.t3.As("final-read-order").FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{c.event(e.Seq)},
 			"the final read of %s with read_committed returned offset %d after offset %d", p.name, e.Offset, len(p.rc.cur)-1)
 	}
 	p.rc.cur = put(p.rc.cur, e.Offset, pos)
@@ -191,7 +191,7 @@ func (c *checker) place(pos int32) {
 		return
 	}
 	e := c.h.At(p.rc.seq)
-	c.r.t3.As("plain-record-hidden").FailWith(e.Seq, e.At, p.objects(r.ru), []string{c.event(r.inv), c.event(e.Seq)},
+	c.r.t3.As("plain-record-hidden").FailWith(e.Seq, e.At, p.objects(r.ru), []checks.Evidence{c.event(r.inv), c.event(e.Seq)},
 		"%s in %s at offset %d belongs to no transaction, but read_committed consumers do not get it", r.id.Name(), p.name, r.ru)
 }
 

@@ -113,7 +113,7 @@ func (c *Checker) check() {
 		}
 	}
 	if first != nil && rule.Failed == 0 {
-		rule.FailWith(-1, c.now, &checks.Subject{Partition: first.partition, Node: first.node}, all, "%v: this was due at %v and makes no progress, although the cluster has been idle since %v",
+		rule.FailWith(-1, c.now, &checks.Subject{Partition: first.partition, Node: first.node}, checks.Lines(all...), "%v: this was due at %v and makes no progress, although the cluster has been idle since %v",
 			first, first.due, c.idleSince)
 	}
 }

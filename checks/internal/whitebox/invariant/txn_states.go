@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 
 	"trial/checks"
 	"trial/checks/bytes"
@@ -148,8 +147,8 @@ func (c *Checker) onTxnState(p *partition, o *knownBatch, now *bytes.TxnState) {
 	}
 	c.subject.txn = now.ID
 	c.r.t9.Evaluated++
-	if why := c.mayBecome(t, now); why != "" && c.doubted("T9", now.ID, -1) == nil {
-		if strings.Contains(why, epochKept) {
+	if why, keptEpoch := c.mayBecome(t, now); why != "" && c.doubted("T9", now.ID, -1) == nil {
+		if keptEpoch {
 			c.subject.value = checks.Value{Name: "producer epoch", Of: stateName(now.State), Had: int64(now.ProducerEpoch), Want: int64(now.ProducerEpoch) + 1, Record: -1}
 			defer func() { c.subject.value = checks.Value{} }()
 		}
@@ -172,12 +171,9 @@ func (c *Checker) onTxnState(p *partition, o *knownBatch, now *bytes.TxnState) {
 	c.txns.byProducer[now.ProducerID] = t
 }
 
-// epochKept is a part of the reasons that mayBecome returns for a missing increase.
-const epochKept = "the producer epoch did not increase"
-
 // mayBecome returns why a state change of a transactional id is wrong; "" if it is allowed
 // (TransactionState.validPreviousStates, TransactionMetadata.completeTransitionTo).
-func (c *Checker) mayBecome(t *txnID, now *bytes.TxnState) string {
+func (c *Checker) mayBecome(t *txnID, now *bytes.TxnState) (why string, keptEpoch bool) {
 	rest := t.State == bytes.TxnEmpty || t.State == bytes.TxnCompleteCommit || t.State == bytes.TxnCompleteAbort
 	allowed := rest
 	switch now.State {
@@ -194,25 +190,25 @@ func (c *Checker) mayBecome(t *txnID, now *bytes.TxnState) string {
 	other := c.txns.byProducer[now.ProducerID]
 	switch {
 	case !allowed:
-		return "Kafka has no such state change"
+		return "Kafka has no such state change", false
 	case now.Removed:
 	case other != nil && other != t && other.ID != now.ID:
-		return fmt.Sprintf("the producer id belongs to %q", other.ID)
+		return fmt.Sprintf("the producer id belongs to %q", other.ID), false
 	case t.ProducerID == now.ProducerID && now.ProducerEpoch < t.ProducerEpoch:
-		return "the producer epoch decreased"
+		return "the producer epoch decreased", false
 	case t.ProducerID == now.ProducerID && int32(now.ProducerEpoch) > int32(t.ProducerEpoch)+1:
-		return "the producer epoch increased by more than 1"
+		return "the producer epoch increased by more than 1", false
 	case t.ProducerID != now.ProducerID && other != nil:
-		return "the transactional id had this producer id before"
+		return "the transactional id had this producer id before", false
 	case t.State == bytes.TxnOngoing && now.State == bytes.TxnOngoing && !includes(now.Partitions, t.Partitions),
 		t.State == bytes.TxnOngoing && now.State != bytes.TxnOngoing && !slices.Equal(now.Partitions, t.Partitions):
-		return "partitions are missing"
+		return "partitions are missing", false
 	case t.State == bytes.TxnOngoing && isPrepared(now) && t.mustRenewEpoch(now) && now.ProducerEpoch == t.ProducerEpoch && now.ProducerEpoch < math.MaxInt16:
-		return epochKept + ", so a late request can be added to the next transaction (KIP-890)"
+		return "the producer epoch did not increase, so a late request can be added to the next transaction (KIP-890)", true
 	case t.timedOutMs > 0 && now.State == bytes.TxnPrepareAbort && now.UpdatedMs == t.timedOutMs && now.ProducerEpoch == t.ProducerEpoch && now.ProducerEpoch < math.MaxInt16:
-		return "the transaction was aborted after its timeout, but " + epochKept + ", so the producer is not fenced"
+		return "the transaction was aborted after its timeout, but " + "the producer epoch did not increase, so the producer is not fenced", true
 	}
-	return ""
+	return "", false
 }
 
 func includes(set, some []bytes.NamedPartition) bool {
