@@ -1,4 +1,4 @@
-// Package phrase writes numbers and lists as parts of English sentences.
+// Package phrase writes numbers and lists as parts of English sentences, and picks the log lines that a report quotes.
 //
 // Not here: times and sizes, whose precision depends on the reader.
 package phrase

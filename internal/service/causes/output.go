@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/service/exits"
+	"trial/internal/phrase"
 	"trial/internal/service/ledger"
 )
 
@@ -127,12 +127,12 @@ func (t *timeline) lastWords(machine string, since time.Duration) (line, exit *E
 	var last *alike
 	var exited time.Duration
 	for i, l := range t.Printed(machine) {
-		if l.At < since || !isMessage(l.Text) || !trouble.MatchString(l.Text) && !exits.IsWarning(l.Text) {
+		if l.At < since || !isMessage(l.Text) || !trouble.MatchString(l.Text) && !phrase.IsWarning(l.Text) {
 			continue
 		}
 		if t.ThreadExit != nil && t.ThreadExit(machine, l.At) > 0 {
 			last, exited = &alike{Printed: l, index: i, times: 1}, t.ThreadExit(machine, l.At)
-		} else if exited == 0 && (last == nil || exits.IsWarning(l.Text) || !exits.IsWarning(last.Text)) { // a level says more than a word
+		} else if exited == 0 && (last == nil || phrase.IsWarning(l.Text) || !phrase.IsWarning(last.Text)) { // a level says more than a word
 			last = &alike{Printed: l, index: i, times: 1}
 		}
 	}

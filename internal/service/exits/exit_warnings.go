@@ -118,5 +118,5 @@ func gist(message string) string {
 // LastWords returns the last lines of an output that are no frames of a stack, with its last warning.
 func LastWords(lines []string) []string {
 	const mostLines = 3
-	return Tail(xslices.Filter(lines, isMessage), mostLines, strings.TrimSpace)
+	return phrase.LastLines(xslices.Filter(lines, isMessage), mostLines, strings.TrimSpace)
 }

@@ -65,3 +65,13 @@ func TestOnlyAFailureWithoutAnActiveFaultWarns(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLastWordsKeepTheLastWarning(t *testing.T) {
+	lines := []string{"WARN old", "ERROR lease lost", "\tat Main.run", "INFO a", "INFO b", "INFO c"}
+	if got := LastWords(lines); !slices.Equal(got, []string{"ERROR lease lost", "INFO b", "INFO c"}) {
+		t.Error(got)
+	}
+	if got := LastWords(append(lines, "WARN new")); !slices.Equal(got, []string{"INFO b", "INFO c", "WARN new"}) {
+		t.Error(got)
+	}
+}

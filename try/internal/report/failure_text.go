@@ -11,7 +11,6 @@ import (
 	"trial/internal/report"
 	"trial/internal/service"
 	"trial/internal/service/blame"
-	"trial/internal/service/exits"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 )
@@ -113,7 +112,7 @@ func shortOutput(all []string) (lines []string) {
 			seen[kind], lines = true, append(lines, line)
 		}
 	}
-	return exits.Tail(lines, mostOutput, strings.TrimSpace)
+	return phrase.LastLines(lines, mostOutput, strings.TrimSpace)
 }
 
 // foundBy returns the situations that have shown the failure of the report.

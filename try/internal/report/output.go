@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/phrase"
 	"trial/internal/program"
-	"trial/internal/service/exits"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
 )
@@ -51,7 +51,7 @@ func lastLines(s *spec.Spec, output []program.Line, machine string) []string {
 		}
 		inTrace = frame
 	}
-	return xslices.Map(exits.Tail(lines, shownLines, func(l program.Line) string { return l.Text }), func(l program.Line) string {
+	return xslices.Map(phrase.LastLines(lines, shownLines, func(l program.Line) string { return l.Text }), func(l program.Line) string {
 		l.Text = s.Hide(l.Text)
 		if len(l.Text) > shownBytes {
 			l.Text = strings.ToValidUTF8(l.Text[:shownBytes], "") + "..."

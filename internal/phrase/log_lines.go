@@ -1,10 +1,8 @@
-package exits
+package phrase
 
 import (
 	"regexp"
 	"slices"
-
-	"trial/internal/xslices"
 )
 
 // logLevel matches the level of a log line, or the name of an exception. The group is set for a warning or worse. librdkafka writes
@@ -18,13 +16,18 @@ func IsWarning(line string) bool {
 	return match != nil && match[1] != ""
 }
 
-// Tail returns the last n lines of an output. If a program has logged more than that since its last warning or error, as frameworks do
+// LastLines returns the last n lines of an output. If a program has logged more than that since its last warning or error, as frameworks do
 // while they shut down, that line takes the first place.
-func Tail[T any](lines []T, n int, text func(T) string) []T {
+func LastLines[T any](lines []T, n int, text func(T) string) []T {
 	from := max(len(lines)-n, 0)
 	tail := slices.Clone(lines[from:])
-	if i := xslices.LastIndex(lines, func(l T) bool { return IsWarning(text(l)) }); 0 <= i && i < from {
-		tail[0] = lines[i]
+	for i, line := range slices.Backward(lines) {
+		if IsWarning(text(line)) {
+			if i < from {
+				tail[0] = line
+			}
+			break
+		}
 	}
 	return tail
 }

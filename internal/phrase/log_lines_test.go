@@ -1,9 +1,6 @@
-package exits
+package phrase
 
-import (
-	"slices"
-	"testing"
-)
+import "testing"
 
 func TestTheFirstLevelOfALineCounts(t *testing.T) {
 	for line, want := range map[string]bool{
@@ -19,15 +16,5 @@ func TestTheFirstLevelOfALineCounts(t *testing.T) {
 		if IsWarning(line) != want {
 			t.Errorf("%q: want %t", line, want)
 		}
-	}
-}
-
-func TestTheLastWordsKeepTheLastWarning(t *testing.T) {
-	lines := []string{"WARN old", "ERROR lease lost", "\tat Main.run", "INFO a", "INFO b", "INFO c"}
-	if got := LastWords(lines); !slices.Equal(got, []string{"ERROR lease lost", "INFO b", "INFO c"}) {
-		t.Error(got)
-	}
-	if got := LastWords(append(lines, "WARN new")); !slices.Equal(got, []string{"INFO b", "INFO c", "WARN new"}) {
-		t.Error(got)
 	}
 }
