@@ -38,9 +38,9 @@ func TestTheSummaryClaimsOnlyWhatRan(t *testing.T) {
 
 func TestTheVerdictCountsExcusesAndRulesThatCheckedNothing(t *testing.T) {
 	for want, args := range map[string][]string{
-		`checks waived after a known weakness of Kafka, missing-marker \(loss case T\): T1 transaction completed in part \(\d+\).* rules that checked nothing: .*L11`: {"replay", "../../seeds/canary-t-marker-left-out.plan"},
-		`rules that checked nothing \(and in how many seeds\): .*L11 \(2\)`:                                                                                           {"run", "-v", "--seeds", "2", "--for", "2s", "--scenario", "light"},
-		`"excused":\{"R":\{.*"G6":\d+.*"checkedNothing":\["`:                                                                                                          {"run", "--first-seed", "23", "--seeds", "1", "--json"},
+		`checks waived after a known weakness of Kafka, missing-marker or compacted-marker \(loss case T\): T1 transaction completed in part \(\d+\).* rules that checked nothing: .*L11`: {"replay", "../../seeds/canary-t-marker-left-out.plan"},
+		`rules that checked nothing \(and in how many seeds\): .*L11 \(2\)`: {"run", "-v", "--seeds", "2", "--for", "2s", "--scenario", "light"},
+		`"excused":\{"R":\{.*"G6":\d+.*"checkedNothing":\["`:                {"run", "--first-seed", "23", "--seeds", "1", "--json"},
 	} {
 		_, out, errs := simrun(t, args...)
 		if !regexp.MustCompile(want).MatchString(strings.Join(strings.Fields(out), " ")) {

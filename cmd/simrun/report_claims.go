@@ -132,8 +132,8 @@ func (t *tally) activityLines() (l report.Lines) {
 func (t *tally) waiverLines() (l report.Lines) {
 	for _, key := range slices.Sorted(maps.Keys(t.total.Excused)) {
 		name, counts := key, t.total.Excused[key]
-		if row := xslices.Find(weakness.All(), func(r *weakness.Row) bool { return r.Case == key }); row != nil {
-			name = fmt.Sprintf("%s (loss case %s)", row.Kind, key)
+		if rows := xslices.Filter(weakness.All(), func(r weakness.Row) bool { return r.Case == key }); len(rows) > 0 {
+			name = fmt.Sprintf("%s (loss case %s)", strings.Join(xslices.Map(rows, func(r weakness.Row) string { return string(r.Kind) }), " or "), key)
 		}
 		l.Add("checks waived after a known weakness of Kafka, "+name, strings.Join(xslices.Map(slices.SortedFunc(maps.Keys(counts), checks.CompareRules), func(rule string) string {
 			return fmt.Sprintf("%s (%s)", checks.RuleTitle(rule), group(counts[rule]))

@@ -58,10 +58,7 @@ func (l *life) inBrokers() ledger.Fate {
 	in, added := wiretap.Partition{Topic: l.part.topic, Number: int(l.part.number)}, time.Duration(l.added)
 	var events []ledger.BrokerEvent
 	for _, x := range l.partition() {
-		// A leader that has crashed resumes its epoch until it has the newer metadata. That is no election.
-		if f, leads := x.Fact.(view.BecameLeader); !leads || f.LeaderEpoch != l.epoch || x.At <= l.added {
-			events = append(events, ledger.BrokerEventOf(time.Duration(x.At), plan.NodeName(x.Node), x.Fact))
-		}
+		events = append(events, ledger.BrokerEventOf(time.Duration(x.At), plan.NodeName(x.Node), x.Fact))
 	}
 	isGone := l.r.Plan.Engine == nil && l.lost()
 	return ledger.FateOf(events, ledger.Append{In: in, Offset: l.Offset, Leader: fmt.Sprint("n", l.leader), At: added, Since: added, Epoch: l.epoch,

@@ -46,6 +46,8 @@ func FateOf(events []BrokerEvent, a Append) (f Fate) {
 	for i := range events {
 		switch e, had := &events[i], slices.Index(holders, events[i].Node); {
 		case e.In != a.In:
+		case e.Kind == Elected && latest != nil && e.Epoch == latest.Epoch && e.Node == latest.Node:
+			// A leader that has crashed resumes its epoch until it has the newer metadata. That is no election.
 		case e.Kind == Elected:
 			if latest = e; f.Election == nil && e.Offset <= a.Offset && isLater(e) {
 				elect(e)

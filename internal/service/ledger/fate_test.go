@@ -1,0 +1,16 @@
+package ledger
+
+import "testing"
+
+func TestARestartedLeaderThatResumesItsEpochIsNotElected(t *testing.T) {
+	events := []BrokerEvent{
+		{Kind: Elected, At: 1, Node: "n1"},
+		{Kind: Recovered, At: 5, Node: "n1"},
+		{Kind: Elected, At: 6, Node: "n1"},
+		{Kind: Elected, At: 9, Node: "n1", Epoch: 2},
+	}
+	f := FateOf(events, Append{Leader: "n1", At: 2, Since: 1, Offset: 3})
+	if f.Election != &events[3] || f.Gone != 5 {
+		t.Errorf("election %+v, gone at %d", f.Election, f.Gone)
+	}
+}
