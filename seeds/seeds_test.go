@@ -79,11 +79,12 @@ func TestAnUnregisteredLeaderOverwritesRecordsUnlessRepaired(t *testing.T) {
 	}
 }
 
-func TestNoGroupHasToWorkWhileItsCoordinatorLacksReplicas(t *testing.T) {
-	p := storedplans.WithPrefix(t, "checkers/misaligned-follower-blocks-a-group")[0]
-	r := run.Run(p.Parse(t).Plan, run.RunOptions{})
-	if err := expect.Waivers(&r, p.Text); err != nil || r.Failed() {
-		t.Errorf("%s; %v", r.Sentence(), err)
+func TestQuickRestartsRaiseNoFalseAlarm(t *testing.T) {
+	for _, p := range storedplans.WithPrefix(t, "checkers/quick-restart-") {
+		r := run.Run(p.Parse(t).Plan, run.RunOptions{})
+		if err := errors.Join(expect.Result(&r, []string{"pass"}, nil, nil), expect.Waivers(&r, p.Text)); err != nil {
+			t.Errorf("%s: %v", p.Path, err)
+		}
 	}
 }
 

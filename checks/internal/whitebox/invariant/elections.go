@@ -208,7 +208,8 @@ func (c *Checker) resolve(p *partition) {
 			p.alive = m
 		}
 		n := c.node(m)
-		if b := &c.nodes[n]; !b.doubtful || p.rep(n).admitted == b.epoch {
+		// An unclean registration takes a broker out of the ELR, even if it has caught up before.
+		if b, r := &c.nodes[n], p.rep(n); !b.doubtful || r.admitted == b.epoch && (r.admittedEarly == 0 || r.admittedEarly != b.incarnation) {
 			p.lastKnown = false
 		}
 	}

@@ -15,7 +15,8 @@ import (
 //
 // The log of such a leader is a fork: what it appends, or puts below its high watermark, is committed only if it is elected again.
 // A batch with the leader epoch and offset of a lost one is that batch's twin. No leader can tell twins apart, so the replicas stay
-// different. The rules about a replica are waived up to the end of its fork, until it truncates the fork or the fork is committed.
+// different. The rules about a replica are waived at the offsets of twins, and up to the end of its own fork, until it truncates the
+// fork or the fork is committed.
 
 func (r *replica) leadsUnregistered() bool { return r.leading && r.unregistered == r.epoch+1 }
 
@@ -50,7 +51,8 @@ func (c *Checker) explainByFork(v checks.Violation) weakness.Kind {
 		if n < 0 || n >= len(p.reps) || !k.ExcusesIn(weakness.Replica, v.Rule) {
 			continue
 		}
-		if r := &p.reps[n]; r.hasFork() && v.Offset <= r.fork.To || r.wrongEpochs && v.Rule == "W19" {
+		atTwin := slices.ContainsFunc(p.twins, func(t *knownBatch) bool { return t.Base <= v.Offset && v.Offset <= t.Last })
+		if r := &p.reps[n]; atTwin || r.hasFork() && v.Offset <= r.fork.To || r.wrongEpochs && v.Rule == "W19" {
 			return k
 		}
 	}

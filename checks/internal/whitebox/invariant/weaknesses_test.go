@@ -195,6 +195,20 @@ func TestTheFilesOfAnInterruptedTruncationAreNoAppendsOfAnUnregisteredLeader(t *
 	}
 }
 
+func TestAFollowerMayTruncateToATwin(t *testing.T) {
+	for to, want := range map[int64][]string{1: nil, 0: {"W13"}} {
+		w := newWorld(checks.Config{})
+		w.replicated(1, 0, 2, 3)
+		w.replicated(1, 0, 2, 3)
+		w.part().twins = []*knownBatch{{Batch: view.Batch{Base: 1, Last: 1, CRC: 7}}}
+		w.isr(1, 0, 1, 3)
+		w.truncate(2, view.Truncated{To: to, End: 2})
+		if got := w.broken(t); !slices.Equal(got, want) {
+			t.Errorf("to offset %d: broken rules %v, want %v", to, got, want)
+		}
+	}
+}
+
 // The leader has overwritten one offset, and its cleaner has removed the record at offset 0.
 func TestAFollowerCopiesOverwrittenRecordsAfterACompactedGap(t *testing.T) {
 	for overwritten, want := range map[int64][]string{1: nil, 2: {"W22"}} {
