@@ -43,7 +43,7 @@ type family struct {
 	leastPercent int
 }
 
-var replicas, groups = family{"replicas", 10_001, 90}, family{"groups", 20_002, 80}
+var replicas, groups = family{"replicas", 10_001, 90}, family{"groups", 20_002, 90}
 
 func (f family) path() string { return "testdata/" + f.name + "-kafka-4.4.0.json.gz" }
 
