@@ -79,8 +79,8 @@ func TestAnUnregisteredLeaderOverwritesRecordsUnlessRepaired(t *testing.T) {
 	}
 }
 
-func TestQuickRestartsRaiseNoFalseAlarm(t *testing.T) {
-	for _, p := range storedplans.WithPrefix(t, "checkers/quick-restart-") {
+func TestWeaknessesRaiseNoFalseAlarm(t *testing.T) {
+	for _, p := range slices.Concat(storedplans.WithPrefix(t, "checkers/quick-restart-"), storedplans.WithPrefix(t, "checkers/missed-partition-")) {
 		r := run.Run(p.Parse(t).Plan, run.RunOptions{})
 		if err := errors.Join(expect.Result(&r, []string{"pass"}, nil, nil), expect.Waivers(&r, p.Text)); err != nil {
 			t.Errorf("%s: %v", p.Path, err)

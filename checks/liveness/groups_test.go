@@ -125,6 +125,21 @@ func TestASkippedAssignmentExcusesNoSecondOwner(t *testing.T) {
 	}
 }
 
+func TestOnlyAMemberThatMissedItsAssignmentMayStayBehind(t *testing.T) {
+	for _, unaware := range [][]string{nil, {"t-1"}} {
+		checker := liveness.New(heal, checks.Timeouts{})
+		v := gathering(heal, 5)
+		g := &v.Groups[0]
+		g.Members[0].Generation = 4
+		g.Members = append(g.Members[:1], liveness.Member{Client: 109, Generation: 3, Unaware: unaware})
+		checker.Observe(v)
+		v.At = checker.Deadlines().V7
+		if checker.Observe(v); checker.Findings().Failed() != (unaware == nil) {
+			t.Errorf("unaware of %v: %v", unaware, checker.Findings().Violations())
+		}
+	}
+}
+
 func TestAMemberMayHaveMissedItsAssignment(t *testing.T) {
 	for _, missed := range []string{"t-0", "t-1"} {
 		checker := liveness.New(heal, checks.Timeouts{})

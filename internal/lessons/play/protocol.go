@@ -157,7 +157,7 @@ type Group struct {
 	Protocol   string     `json:"protocol"` // "classic", "consumer" or "share"
 	State      string     `json:"state"`    // at its coordinator: "stable", "rebalancing" or "empty"; or "no coordinator"
 	Generation int32      `json:"generation"`
-	Fixed bool `json:"fixed,omitempty"` // its members are clients of the plan, which no action can copy
+	Fixed      bool       `json:"fixed,omitempty"` // its members are clients of the plan, which no action can copy
 	Members    []Member   `json:"members"`
 	Positions  []Position `json:"positions"` // one for each partition of its topics
 }
@@ -183,13 +183,13 @@ type Member struct {
 // Position is how far a group has read a partition.
 type Position struct {
 	Partition string `json:"partition"`
-	Owner     string `json:"owner"`     // "" without one
-	Offset    int64  `json:"offset"`    // next record to process, or -1 if unknown
-	Committed int64  `json:"committed"` // committed offset, or -1 without one
-	Lag       int64  `json:"lag"`       // records below the high watermark that were not processed
-	Skipped int `json:"skipped,omitempty"` // records that the group is past and has not processed
-	Lost int `json:"lost,omitempty"` // those of them that came after its first position
-	Repeated int `json:"repeated,omitempty"` // records that it has processed more than once
+	Owner     string `json:"owner"`              // "" without one
+	Offset    int64  `json:"offset"`             // next record to process, or -1 if unknown
+	Committed int64  `json:"committed"`          // committed offset, or -1 without one
+	Lag       int64  `json:"lag"`                // records below the high watermark that were not processed
+	Skipped   int    `json:"skipped,omitempty"`  // records that the group is past and has not processed
+	Lost      int    `json:"lost,omitempty"`     // those of them that came after its first position
+	Repeated  int    `json:"repeated,omitempty"` // records that it has processed more than once
 
 	// Only of a share group, which has no Owner and no Committed. Its Offset is the start offset: all earlier records are final.
 	Readers []string `json:"readers,omitempty"` // the members that fetch from the partition

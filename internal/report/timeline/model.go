@@ -252,10 +252,10 @@ type Commits struct {
 type Group struct {
 	Name        string       `json:"name"`
 	Generations []Generation `json:"generations"`
-	Unsettled   []Line       `json:"unsettled"` // a rebalance began, and why
-	Gone        []Line       `json:"gone"`      // a member was removed, and why; replaced: its client has a newer member id
-	Owned       [][4]int64   `json:"owned"`     // from, until, client, partition; it ends when the coordinator removes the member
-	Skipped [][4]int64 `json:"skipped,omitempty"` // at, partition, first offset, count: records that it moved past and never processed
+	Unsettled   []Line       `json:"unsettled"`         // a rebalance began, and why
+	Gone        []Line       `json:"gone"`              // a member was removed, and why; replaced: its client has a newer member id
+	Owned       [][4]int64   `json:"owned"`             // from, until, client, partition; it ends when the coordinator removes the member
+	Skipped     [][4]int64   `json:"skipped,omitempty"` // at, partition, first offset, count: records that it moved past and never processed
 }
 
 // Generation is a generation of a group: when it began, and when its assignment was stored (0: never).

@@ -125,7 +125,7 @@ func (c *Checker) isLate(t *txnID) bool {
 	if r := &p.reps[by.node]; r.dismissed > r.begun && p.reg.leaderEpoch != by.epoch {
 		return false // a reassignment has removed its replica, which then ends without a fact
 	}
-	if p.reps[by.node].end != p.trueHW || t.tried > 0 && t.tried >= by.since && n.Slow(t.tried) {
+	if r := &p.reps[by.node]; r.end != p.trueHW || r.leadsFork() || t.tried > 0 && t.tried >= by.since && n.Slow(t.tried) {
 		t.touched = c.now
 	}
 	c.r.v12.Evaluated++

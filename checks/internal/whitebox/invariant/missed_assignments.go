@@ -24,8 +24,9 @@ type LateHeartbeat struct {
 // member does not get that response. If the coordinator has already handled the retry, it lists the partitions again only
 // after their next change, or after the next failed heartbeat (GroupMetadataManager.consumerGroupHeartbeat).
 type missedAssignments struct {
-	late   []lateHeartbeat
-	missed []missedAssignment
+	revoking [][2]string // groups and members that were told to revoke partitions
+	late     []lateHeartbeat
+	missed   []missedAssignment
 
 	owned    map[[2]string][]view.TP // by group and member, with the partitions that it must still revoke
 	released []checks.Weakness       // partitions that a late join has released, and that its member goes on consuming
@@ -73,7 +74,12 @@ func (a *missedAssignments) onFact(at clock.Instant, node engine.NodeID, f engin
 		if !f.Listed {
 			return
 		}
-		a.end(at, f.Group, f.Member.ID)
+		// A member doesn't confirm the revocation of a partition that it never had, so that lasts until its rebalance timeout.
+		if key := [2]string{f.Group, f.Member.ID}; len(a.owned[key]) > len(f.Member.Assigned) {
+			a.revoking = append(a.revoking, key)
+		} else {
+			a.end(at, f.Group, f.Member.ID)
+		}
 		i := slices.IndexFunc(a.late, func(h lateHeartbeat) bool {
 			return h.Node == node && h.of(f.Group, f.Member.ID) && int64(h.handled) == f.Handled
 		})
@@ -98,6 +104,10 @@ func (a *missedAssignments) onChanged(at clock.Instant, node engine.NodeID, f *v
 	key, now := [2]string{f.Group, f.ID}, slices.Concat(f.Assigned, f.Revoking)
 	before := a.owned[key]
 	a.owned[key] = now
+	if len(f.Revoking) == 0 && slices.Contains(a.revoking, key) {
+		a.revoking = slices.DeleteFunc(a.revoking, func(k [2]string) bool { return k == key })
+		a.end(at, f.Group, f.ID)
+	}
 	if slices.ContainsFunc(a.missed, func(m missedAssignment) bool { return m.Classic && m.of(f.Group, f.ID) }) {
 		a.end(at, f.Group, f.ID) // a classic member learns of this change in its SyncGroup
 	}

@@ -44,11 +44,11 @@ func (c *Checker) onTxnWeakness(n int, f *view.Weakness) {
 	d.records = append(d.records, record)
 }
 
-// doubtLoaded doubts all ids of an unregistered coordinator whose records may not last.
+// doubtLoaded doubts the transactions that the coordinator of a fork may abort or complete.
 func (c *Checker) doubtLoaded(n int, p *partition, f *view.TxnCoordinatorState) {
-	if p.rep(n).leadsFork() {
-		for i := range f.Txns {
-			c.doubt(n, p, f.Epoch, weakness.UnregisteredLeader, f.Txns[i].ID, f.Txns[i].ProducerID)
+	for i := range f.Txns {
+		if t := txnOf(&f.Txns[i]); p.rep(n).leadsFork() && (t.State == bytes.TxnOngoing || isPrepared(&t)) {
+			c.doubt(n, p, f.Epoch, weakness.UnregisteredLeader, t.ID, t.ProducerID)
 		}
 	}
 }
