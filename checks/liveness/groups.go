@@ -106,7 +106,8 @@ func (c *Checker) groupComplete(v *View, g *Group) stall {
 		case c.f.Described: // its members need not share one number
 		case m.Generation <= 0 && (!rejected || newest == 0):
 			return stallOf("old-generation", checks.Subject{Client: m.Client}, "client %d is not a member", m.Client)
-		case m.Generation < newest && len(m.Unaware) > 0 && c.f.Excuse(weakness.DelayedHeartbeat, "V7"): // it can't revoke what it doesn't know
+		case m.Generation < newest && len(m.Unaware) > 0 && c.f.Excuse(weakness.DelayedHeartbeat, "V7"):
+			return stall{} // it can't revoke what it doesn't know, and gets nothing else before
 		case m.Generation < newest && !rejected:
 			return stallOf("old-generation", checks.Subject{Client: m.Client}, "client %d is in generation %d, but the latest generation is %d", m.Client, m.Generation, newest)
 		}

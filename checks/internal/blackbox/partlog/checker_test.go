@@ -206,7 +206,7 @@ func TestEveryRuleReportsAViolationButNotTheNearestAllowedCase(t *testing.T) {
 		{name: "L4b appended after a later batch, but the broker had state of the producer", want: []string{"L4"}, events: func(h *H) { overtaken(h, true, false) }},
 		{name: "L4b allowed: resent with another sequence number, and in the log before and after a later record", events: func(h *H) {
 			o := All
-			o.Attempts, o.Renumbered = 2, true
+			o.Attempts, o.Renumbered, o.Careful = 2, true, true
 			p, q := h.Send(b, o), h.Send(c, All)
 			h.Ack(q, 1)
 			h.Ack(p, 2)

@@ -409,13 +409,13 @@ func (c *checker) finishOrder(p *part) {
 // resentAfterLater reports whether a producer like Java's may have written a record after a later one,
 // because it resent the record with another sequence number (case I). Either the record is also in the
 // log before the later one (KAFKA-14034), or the log had no earlier record of the producer, so the
-// broker accepted any sequence number (KAFKA-14359).
+// broker accepted any sequence number (KAFKA-14359). A careful producer resends only after an unknown outcome.
 func (c *checker) resentAfterLater(pos, later int32, first bool) bool {
 	o, below := c.ops.At(pos), c.ops.At(later).acked
-	if !o.idem || o.careful || !o.moved {
+	if !o.idem || !o.moved || o.careful && !o.renumbered {
 		return false
 	}
-	return first || o.first < below || slices.ContainsFunc(c.again[pos], func(at int64) bool { return at < below })
+	return first && !o.careful || o.first < below || slices.ContainsFunc(c.again[pos], func(at int64) bool { return at < below })
 }
 
 // endsBelow reports whether an era ended at or below an offset.

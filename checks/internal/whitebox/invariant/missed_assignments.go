@@ -24,9 +24,8 @@ type LateHeartbeat struct {
 // member does not get that response. If the coordinator has already handled the retry, it lists the partitions again only
 // after their next change, or after the next failed heartbeat (GroupMetadataManager.consumerGroupHeartbeat).
 type missedAssignments struct {
-	revoking [][2]string // groups and members that were told to revoke partitions
-	late     []lateHeartbeat
-	missed   []missedAssignment
+	late   []lateHeartbeat
+	missed []missedAssignment
 
 	owned    map[[2]string][]view.TP // by group and member, with the partitions that it must still revoke
 	released []checks.Weakness       // partitions that a late join has released, and that its member goes on consuming
@@ -45,6 +44,7 @@ type missedAssignment struct {
 	LateHeartbeat
 	partitions []view.TP
 	from, to   clock.Instant // to is clock.Never until another response lists the partitions, or the member is removed
+	revoking   clock.Instant // when that response came. If it revokes partitions, to is the end of that revocation
 }
 
 func (h *LateHeartbeat) of(group, member string) bool {
@@ -75,9 +75,12 @@ func (a *missedAssignments) onFact(at clock.Instant, node engine.NodeID, f engin
 			return
 		}
 		// A member doesn't confirm the revocation of a partition that it never had, so that lasts until its rebalance timeout.
-		if key := [2]string{f.Group, f.Member.ID}; len(a.owned[key]) > len(f.Member.Assigned) {
-			a.revoking = append(a.revoking, key)
-		} else {
+		for i := range a.missed {
+			if m := &a.missed[i]; m.of(f.Group, f.Member.ID) && m.to == clock.Never && m.revoking == 0 {
+				m.revoking = at
+			}
+		}
+		if len(a.owned[[2]string{f.Group, f.Member.ID}]) <= len(f.Member.Assigned) {
 			a.end(at, f.Group, f.Member.ID)
 		}
 		i := slices.IndexFunc(a.late, func(h lateHeartbeat) bool {
@@ -104,12 +107,10 @@ func (a *missedAssignments) onChanged(at clock.Instant, node engine.NodeID, f *v
 	key, now := [2]string{f.Group, f.ID}, slices.Concat(f.Assigned, f.Revoking)
 	before := a.owned[key]
 	a.owned[key] = now
-	if len(f.Revoking) == 0 && slices.Contains(a.revoking, key) {
-		a.revoking = slices.DeleteFunc(a.revoking, func(k [2]string) bool { return k == key })
-		a.end(at, f.Group, f.ID)
-	}
-	if slices.ContainsFunc(a.missed, func(m missedAssignment) bool { return m.Classic && m.of(f.Group, f.ID) }) {
-		a.end(at, f.Group, f.ID) // a classic member learns of this change in its SyncGroup
+	if slices.ContainsFunc(a.missed, func(m missedAssignment) bool {
+		return m.of(f.Group, f.ID) && (m.Classic || m.to == clock.Never && m.revoking > 0 && len(f.Revoking) == 0)
+	}) {
+		a.end(at, f.Group, f.ID) // a classic member learns of this change in its SyncGroup, and another has confirmed its revocation
 	}
 	i := slices.IndexFunc(a.late, func(h lateHeartbeat) bool {
 		return h.Joins && h.Node == node && h.of(f.Group, f.ID) && h.handled <= at && at.Sub(h.handled) <= longestWrite
@@ -128,7 +129,7 @@ func (a *missedAssignments) onChanged(at clock.Instant, node engine.NodeID, f *v
 
 // miss notes that the response to the late request with an index has listed some partitions.
 func (a *missedAssignments) miss(i int, assigned []view.TP, at clock.Instant) {
-	a.missed = append(a.missed, missedAssignment{a.late[i].LateHeartbeat, slices.Concat(assigned, a.late[i].released), at, clock.Never})
+	a.missed = append(a.missed, missedAssignment{a.late[i].LateHeartbeat, slices.Concat(assigned, a.late[i].released), at, clock.Never, 0})
 	a.late = slices.Delete(a.late, i, i+1)
 }
 
@@ -146,6 +147,9 @@ func (a *missedAssignments) list() []checks.Weakness {
 	for _, m := range a.missed {
 		for _, p := range m.partitions {
 			all = append(all, m.weakness(weakness.DelayedHeartbeat, p, m.from, m.to))
+		}
+		if m.revoking > 0 && m.to > m.revoking { // the member gets no other partition meanwhile
+			all = append(all, checks.Weakness{Kind: weakness.DelayedHeartbeat, At: m.revoking, Until: m.to, Node: int32(m.Client), Group: m.GroupID})
 		}
 	}
 	return all
