@@ -311,6 +311,10 @@ func (c *Checker) onAccepted(n int, f *view.AlterPartitionAccepted) {
 		return // another controller was elected: this one does not know the latest registrations, and cannot commit the change
 	}
 	for _, m := range f.ISR {
+		// Without a broker epoch, the controller can't tell which process has caught up (ReplicationControlManager.ineligibleReplicasForIsr).
+		if k := c.node(m.Broker); m.Epoch < 0 && !has(p.reg.isr, m.Broker) && p.rep(k).admittedEarly != 0 {
+			p.rep(k).admitted = c.nodes[k].epoch
+		}
 		c.r.w9.Evaluated++
 		if b := c.broker(m.Broker); b != nil && b.registered && m.Epoch >= 0 && m.Epoch < b.epoch {
 			c.r.w9.Fail(-1, c.now, &checks.Subject{Partition: p.name}, "controller n%d accepted n%d with broker epoch %d into the ISR of %s, but the current broker epoch is %d",
