@@ -166,7 +166,7 @@ func TestThePromiseDecidesTheVerdict(t *testing.T) {
 		{plan.InQuorum, 3, plan.Core, run.Failed},
 		{plan.InStore, 1, plan.Core, run.Failed},
 	} {
-		res := runSeed(t, 2, scenario.Options{Engine: asked(t, engineWith(x.brokers, x.promise, unchanged)), Scenario: x.scenario})
+		res := runSeed(t, 3, scenario.Options{Engine: asked(t, engineWith(x.brokers, x.promise, unchanged)), Scenario: x.scenario})
 		if res.Verdict != x.want || (res.Emptied != nil) != (x.promise == plan.InStore) {
 			t.Errorf("%+v: %s, with the lost disks %v", x, res.Sentence(), res.Emptied)
 		}

@@ -268,7 +268,7 @@ func (c *Checker) recovered(n int, l *logModel, r *replica, start, end int64, fo
 		readded: r.readded, eligibleEarly: r.eligibleEarly, withdrawn: r.withdrawn, begun: r.begun, dismissed: r.dismissed, dismissedEpoch: r.dismissedEpoch, partial: r.partial, differed: min(r.differed, end), differsFrom: r.differsFrom,
 		lostBy: r.lostBy, corruptedBy: r.corruptedBy, damage: noDamage, matchedBeforeLoss: min(r.matchedBeforeLoss, end),
 		seen: true, open: true, start: start, end: end, log: append(append(r.log[:0:0], older...), found[at(found, start):]...), pending: never, epoch: -1,
-		lossy: r.lossy, lost: r.lost, lostEnd: r.lostEnd, wiped: r.wiped, volume: r.volume, admitted: r.admitted, synced: min(r.synced, end),
+		lossy: r.lossy, lost: r.lost, lostEnd: r.lostEnd, wiped: r.wiped, volume: r.volume, admitted: r.admitted, admittedEarly: r.admittedEarly, synced: min(r.synced, end),
 	}
 	for _, b := range found {
 		clash.Evaluated++
