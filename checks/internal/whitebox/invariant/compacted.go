@@ -40,8 +40,9 @@ type missedMarker struct {
 // lastData is the last data batch that any leader appended for a producer. It is deleted when a
 // marker begins a new producer epoch, because the old sequence numbers are not needed any more.
 type lastData struct {
-	offset int64
-	epoch  int16
+	offset      int64
+	epoch       int16
+	leaderEpoch int32 // a deposed leader may append another batch at that offset
 }
 
 // keyedRecord is the part of a record that matters for compaction.
@@ -83,7 +84,7 @@ func (c *cleaned) note(o *knownBatch, b *bytes.Batch, nowMs int64) {
 	switch {
 	case o.producer.ID < 0:
 	case !o.Control:
-		c.last[o.producer.ID] = lastData{max(last.offset, o.Last), o.producer.Epoch}
+		c.last[o.producer.ID] = lastData{max(last.offset, o.Last), o.producer.Epoch, o.LeaderEpoch}
 	case o.producer.Epoch > last.epoch:
 		delete(c.last, o.producer.ID)
 	}
@@ -159,7 +160,7 @@ func (c *Checker) mayLackBatch(n int, l *logModel, o *knownBatch, what string) b
 	}
 	c.r.w16.Evaluated++
 	p := o.producer
-	if last, lasts := l.cleaned.last[p.ID]; lasts && o.known && !o.Control && last == (lastData{o.Last, p.Epoch}) && !l.expired[p.ID] {
+	if last, lasts := l.cleaned.last[p.ID]; lasts && o.known && !o.Control && last == (lastData{o.Last, p.Epoch, o.LeaderEpoch}) && !l.expired[p.ID] {
 		c.r.w16.Fail(-1, c.now, l.where(o.Last), "n%d %s %s without the batch %s, the last one of producer id %d: a replica built from this log would accept sequence number %d again",
 			c.id(n), what, l.name, show(o.Batch), p.ID, p.Last)
 		return false

@@ -31,6 +31,7 @@ func TestCompactionOfTransactions(t *testing.T) {
 		{"an aborted record", []*knownBatch{data(true), marker(1, 0, 0)}, 0, ""},
 		{"W17 a committed one", []*knownBatch{data(false), marker(1, 0, 0)}, 0, "W17"},
 		{"W16 the last batch in the producer's epoch", []*knownBatch{data(true), marker(0, 0, 0)}, 0, "W16"},
+		{"a deposed leader has appended at its offset", []*knownBatch{data(true), marker(1, 0, 0), {Batch: batch(0, 1), producer: data(true).producer}}, 0, ""},
 		{"an old marker", []*knownBatch{data(true), marker(1, 0, 0)}, 1, ""},
 		{"W17 a young marker", []*knownBatch{data(true), marker(1, 1500, 1500)}, 1, "W17"},
 		{"an old marker from a fast clock", []*knownBatch{data(true), marker(1, 500, 8400)}, 1, ""},

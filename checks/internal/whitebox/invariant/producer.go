@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
 )
@@ -285,7 +286,8 @@ func (c *Checker) checkSequence(n int, p *partition, m *producerState, f *view.A
 // is 0 or one of Config.FirstSequences. Not checked after an allowed loss, which may have removed
 // earlier batches.
 func (c *Checker) checkFirstSequence(n int, p *partition, f *view.Appended) {
-	if !c.cfg.FirstAlone || !p.isComplete() {
+	declared := func(t checks.Topic) bool { return t.Name == p.topic.Name } // an admin fills its own topics as Java's producer does
+	if !c.cfg.FirstAlone || !p.isComplete() || len(c.cfg.Topics) > 0 && !slices.ContainsFunc(c.cfg.Topics, declared) {
 		return
 	}
 	c.r.w16.Evaluated++
