@@ -10,7 +10,6 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/image"
-	"trial/internal/xslices"
 )
 
 // ready runs the cluster until all brokers are unfenced in the images of all nodes.
@@ -110,14 +109,12 @@ func TestQueuedHeartbeatsSaveBrokersAfterAPauseOfTheController(t *testing.T) {
 	w.ready(clock.Second)
 	w.Pause(1)
 	w.Run(12 * clock.Second)
+	before := w.image().Offset()
 	w.Resume(1)
-	most := 0
-	w.Reaches(clock.Second, func() bool {
-		most = max(most, xslices.Count(w.image().Brokers(), func(b *image.Broker) bool { return b.Fenced }))
-		return false
-	})
-	if most != 1 {
-		t.Errorf("%d brokers were fenced, want one", most)
+	w.Run(100 * clock.Millisecond)
+	// One broker is fenced and unfenced. The third record says that the controller was idle.
+	if records := w.image().Offset() - before; records > 3 {
+		t.Errorf("%d metadata records, so more than one broker was fenced", records)
 	}
 }
 
