@@ -32,7 +32,7 @@ func newStepper(c *Cluster) *stepper {
 	return s
 }
 
-// errHalted ends the waits of the test function after a service has failed the test.
+// errHalted interrupts blocking calls in the test function once a service has failed the test.
 var errHalted = errors.New("a service has ended the run")
 
 func (c *stepper) now() clock.Instant { return c.stage.Now() }

@@ -18,7 +18,7 @@ const (
 	unknown
 )
 
-// unconfirmed is the outcome of a successful send with acks=0. The others are those of the history.
+// unconfirmed is the outcome of a send with acks=0, which no broker acknowledges. Other sends keep their history.Outcome.
 const unconfirmed = 4
 
 // send is a record that a producer sent.

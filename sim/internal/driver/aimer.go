@@ -73,7 +73,7 @@ func (e *aimer) isAtNewStep(a aiming.Aim) bool {
 	return a.Class.From != 0 && !e.calmSteps[a.Class.From] || a.Class.To != 0 && !e.calmSteps[a.Class.To]
 }
 
-// addSeed takes a seed's run, and a share of its work.
+// addSeed records a seed's run, and adds share percent of its events to the budget for repeats.
 func (e *aimer) addSeed(in Input, o *testrun.Outcome, share int64) {
 	if !in.hasRepeats {
 		return

@@ -190,7 +190,7 @@ func (x *Executor) failed(judged *search.Outcome) {
 	}
 }
 
-// foundFailure is a failure after shrinking. was is its run before that.
+// foundFailure is a shrunk failure: small is the outcome of the shrunk run, and was that of the original run.
 type foundFailure struct {
 	in         Input
 	small, was *testrun.Outcome

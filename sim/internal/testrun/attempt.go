@@ -73,7 +73,7 @@ type Artifacts struct {
 // References are the fault-free runs that an attempt is compared with: the plain one, and then the reversed one.
 type References struct {
 	Made []Reference
-	// Makes says that the attempt is itself the next reference.
+	// Makes means that this attempt is a fault-free run, whose outputs become the next reference.
 	Makes bool
 }
 

@@ -70,7 +70,7 @@ func (o *Outcome) PassText() string {
 	return escape.Text(strings.Join(slices.Concat(o.Lines, o.Output, []string{last}), "\n"))
 }
 
-// codesOf returns the codes of one of the run's failures. Those that the test reports itself have none.
+// codesOf returns the codes that identify a failure, such as the rule L3. The test's own assertions have no code.
 func (o *Outcome) codesOf(f Failure) []string {
 	switch {
 	case f.Key == LosslessKey:

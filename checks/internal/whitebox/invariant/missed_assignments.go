@@ -74,7 +74,7 @@ func (a *missedAssignments) onFact(at clock.Instant, node engine.NodeID, f engin
 		if !f.Listed {
 			return
 		}
-		// A member doesn't confirm the revocation of a partition that it never had, so that lasts until its rebalance timeout.
+		// A member never confirms the revocation of a partition that it didn't know it had. It is stuck until its rebalance timeout.
 		for i := range a.missed {
 			if m := &a.missed[i]; m.of(f.Group, f.Member.ID) && m.to == clock.Never && m.revoking == 0 {
 				m.revoking = at
@@ -110,7 +110,7 @@ func (a *missedAssignments) onChanged(at clock.Instant, node engine.NodeID, f *v
 	if slices.ContainsFunc(a.missed, func(m missedAssignment) bool {
 		return m.of(f.Group, f.ID) && (m.Classic || m.to == clock.Never && m.revoking > 0 && len(f.Revoking) == 0)
 	}) {
-		a.end(at, f.Group, f.ID) // a classic member learns of this change in its SyncGroup, and another has confirmed its revocation
+		a.end(at, f.Group, f.ID) // a classic member learns of this change in its SyncGroup; a KIP-848 member has confirmed its revocation
 	}
 	i := slices.IndexFunc(a.late, func(h lateHeartbeat) bool {
 		return h.Joins && h.Node == node && h.of(f.Group, f.ID) && h.handled <= at && at.Sub(h.handled) <= longestWrite

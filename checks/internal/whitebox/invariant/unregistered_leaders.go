@@ -20,7 +20,7 @@ import (
 
 func (r *replica) leadsUnregistered() bool { return r.leading && r.unregistered == r.epoch+1 }
 
-// leadsFork reports whether a replica is an unregistered leader that has forgotten something.
+// leadsFork reports whether a replica is an unregistered leader that has lost records, or forgotten an ISR expansion.
 func (r *replica) leadsFork() bool { return r.leadsUnregistered() && r.forgot }
 
 func (r *replica) hasFork() bool { return r.fork.From < r.fork.To }
