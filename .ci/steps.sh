@@ -14,7 +14,7 @@ quick='-dwarf=false -d=gcstart=1024 -c=1'
 export GOFLAGS="${GOFLAGS:-} -vet=off -ldflags=-w '-gcflags=all=$quick'"
 GOFLAGS+=' -timeout=30m' # on a slow machine the largest package can need more than Go's ten minutes
 for packages in github.com/twmb/franz-go/pkg/kgo github.com/twmb/franz-go/pkg/kadm github.com/IBM/sarama \
-  trial/{cmd,host,tests,tools,try}/... trial/sim/strimzi trial/internal/{brokers,lessons,program,report,service}/...; do
+  trial/{cmd,host,tests,tools,try}/... trial/sim/{brokers,lessons,linux,report,service,strimzi}/...; do
   GOFLAGS+=" '-gcflags=$packages=$quick -l'"
 done
 
@@ -87,15 +87,15 @@ formatted() {
 
 # The types of the pages. This also installs what their browser tests need from npm.
 typed_pages() (
-  cd internal/page && npm ci --no-audit --no-fund && npx tsc --noEmit
+  cd sim/page && npm ci --no-audit --no-fund && npx tsc --noEmit
 )
 
 # The types of the examples for Node and of the agent, with the compiler that typed_pages has installed.
 typed_node() (
-  local root=$PWD page=$PWD/internal/page/node_modules file
+  local root=$PWD page=$PWD/sim/page/node_modules file
   typed() { "$page/.bin/tsc" --noEmit --allowJs --checkJs --strict --module nodenext --types node --typeRoots "$page/@types" "$@"; }
   installed() { cp -r "$1" "$scratch" && cd "$scratch/${1##*/}" && npm install --no-audit --no-fund --ignore-scripts; }
-  installed examples/programs/node && typed ./*.mjs && typed "$root"/internal/program/agents/*.cjs || return
+  installed examples/programs/node && typed ./*.mjs && typed "$root"/sim/linux/agents/*.cjs || return
   for file in "$root"/examples/findings/*/package.json; do
     installed "${file%/*}" && typed --skipLibCheck ./*.cjs || return
   done
@@ -115,7 +115,7 @@ linted_python() {
   local bin=$scratch/python/bin
   python_tools &&
     "$bin/ruff" check --no-cache . &&
-    "$bin/mypy" --strict --ignore-missing-imports --cache-dir /dev/null examples/programs examples/projects examples/findings tests/platforms/{linux/testdata/driver.py,databases/testdata} internal/program/agents &&
+    "$bin/mypy" --strict --ignore-missing-imports --cache-dir /dev/null examples/programs examples/projects examples/findings tests/platforms/{linux/testdata/driver.py,databases/testdata} sim/linux/agents &&
     "$bin/mypy" --strict --ignore-missing-imports --cache-dir /dev/null try/internal/debugger examples/mistakes &&
     # These services extend classes of libraries that are not installed.
     "$bin/mypy" --strict --ignore-missing-imports --allow-subclassing-any --cache-dir /dev/null examples/fixes

@@ -6,7 +6,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // AdminConfig is the configuration of an Admin.

@@ -6,7 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // Cluster is one client's view of a Kafka cluster: the connections to its brokers and its metadata.

@@ -5,7 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 	"trial/internal/wire"
 )
 

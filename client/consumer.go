@@ -8,7 +8,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // Consumer reads assigned partitions from their leaders.

@@ -9,7 +9,7 @@ import (
 	"trial/client/assignor"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // Member makes a Consumer read the partitions that a group assigns to it, by one of two protocols.

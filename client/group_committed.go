@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // offsetQuery is one call of Committed that has no result yet.

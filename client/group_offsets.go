@@ -9,7 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // offsetsByName is the last version of OffsetCommit and OffsetFetch with topic names instead of

@@ -6,7 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // offsetListing is one call of ListOffsets that has no result yet.

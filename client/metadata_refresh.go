@@ -5,7 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // metadataUpdater requests new metadata for a Cluster. It does so on demand and at the latest after

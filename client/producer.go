@@ -10,7 +10,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // Producer sends records. It collects messages in a batch per partition until the batch is full or

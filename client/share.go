@@ -6,7 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // ShareConsumer is a member of a share group (KIP-932), as Java's KafkaShareConsumer is. It joins at its first poll, and

@@ -9,7 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // shareMember keeps a ShareConsumer in its group (ShareMembershipManager and ShareHeartbeatRequestManager). Members may

@@ -9,9 +9,9 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka"
-	"trial/internal/testkit/sweep"
 	"trial/sim"
 	"trial/sim/testhost"
+	"trial/sim/testkit/sweep"
 )
 
 // simulated is a simulation with three real brokers and a set of clients.

@@ -10,7 +10,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // Errors of a transactional producer for a call that is not allowed in its state, or for a

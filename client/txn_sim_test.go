@@ -8,7 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka"
-	"trial/internal/testkit/sweep"
+	"trial/sim/testkit/sweep"
 )
 
 // Five producers write transactions, two of them with the same transactional id, while brokers

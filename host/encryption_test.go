@@ -12,8 +12,8 @@ import (
 
 	"trial/engine"
 	"trial/internal/freeport"
-	"trial/internal/testkit/enginetest"
-	"trial/internal/testkit/tlstest"
+	"trial/sim/testkit/enginetest"
+	"trial/sim/testkit/tlstest"
 )
 
 // mutual is a TLS with one certificate for servers and clients.

@@ -17,8 +17,8 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/must"
-	"trial/internal/testkit/echo"
-	"trial/internal/testkit/enginetest"
+	"trial/sim/testkit/echo"
+	"trial/sim/testkit/enginetest"
 )
 
 func start(t testing.TB, spec Spec) *Node {

@@ -9,7 +9,7 @@ import (
 
 	"trial/engine"
 	"trial/internal/freeport"
-	"trial/internal/testkit/enginetest"
+	"trial/sim/testkit/enginetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

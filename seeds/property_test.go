@@ -12,10 +12,10 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/clock"
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/simtest/gen"
+	"trial/sim/testkit/sweep"
 )
 
 // drawnChecks is the number of generated plans. -rapid.checks=1000 runs more, -rapid.seed=2 others, and

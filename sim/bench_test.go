@@ -5,8 +5,8 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/testkit/echo"
 	"trial/sim"
+	"trial/sim/testkit/echo"
 )
 
 // echoes builds n nodes in a ring that exchange frames of 64 bytes.

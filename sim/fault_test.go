@@ -12,8 +12,8 @@ import (
 	"trial/clock"
 	"trial/disk/simdisk"
 	"trial/engine"
-	"trial/internal/testkit/echo"
 	"trial/sim"
+	"trial/sim/testkit/echo"
 )
 
 func at(d clock.Duration) clock.Instant { return clock.Instant(d) }

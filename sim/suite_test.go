@@ -6,8 +6,8 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/testkit/enginetest"
 	"trial/sim"
+	"trial/sim/testkit/enginetest"
 )
 
 // harness runs the engine test suite in a world.

@@ -11,10 +11,10 @@ import (
 	"trial/disk/simdisk"
 	"trial/engine"
 	"trial/internal/must"
-	"trial/internal/testkit/echo"
-	"trial/internal/testkit/enginetest"
-	"trial/internal/testkit/sweep"
 	"trial/sim"
+	"trial/sim/testkit/echo"
+	"trial/sim/testkit/enginetest"
+	"trial/sim/testkit/sweep"
 )
 
 // storm is a world of two echo nodes (1, 2), a log server (3) and two clients of it (4

@@ -9,7 +9,7 @@ import (
 	"runtime/debug"
 
 	"trial/internal/escape"
-	"trial/internal/service/gobuild"
+	"trial/sim/service/gobuild"
 )
 
 var (

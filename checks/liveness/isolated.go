@@ -4,7 +4,7 @@ import (
 	"trial/checks"
 	"trial/checks/internal/pace"
 	"trial/clock"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // Isolated is a voter that has received nothing from a majority of the voters since an instant. The

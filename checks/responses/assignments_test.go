@@ -8,8 +8,8 @@ import (
 
 	"trial/engine/kafka/group/assign"
 	"trial/engine/kafka/view"
-	"trial/internal/testkit/sweep"
 	"trial/internal/xslices"
+	"trial/sim/testkit/sweep"
 )
 
 func TestFlawsOfAssignments(t *testing.T) {

@@ -6,7 +6,7 @@
 //   - each function makes one attempt; the caller retries, by its own clock
 //   - an error has the broker's own message, if there is one
 //
-// Not here: connections (host/clients, internal/brokers/firstrun), what is left out because of a response.
+// Not here: connections (host/clients, sim/brokers/firstrun), what is left out because of a response.
 package ask
 
 import (

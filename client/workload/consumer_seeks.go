@@ -5,7 +5,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // seeker makes a consumer seek and pause at random. Half of its steps follow the one before within milliseconds and

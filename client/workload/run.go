@@ -9,7 +9,7 @@ import (
 	"trial/client/zookeeper"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // Run is the common state of all clients in one run. Only one goroutine at a time may run its

@@ -7,7 +7,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // sharerOutputs is the part of a sharer that writes one output for each input.

@@ -10,7 +10,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 	"trial/internal/xslices"
 )
 

@@ -3,7 +3,7 @@ package workload
 import (
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 func (w *worker) finished() bool { return true }

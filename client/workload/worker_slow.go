@@ -2,7 +2,7 @@ package workload
 
 import (
 	"trial/clock"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // slowly ends a callback of the member, sometimes only after some time.

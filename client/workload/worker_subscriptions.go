@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"trial/clock"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // armResubscribe schedules the next change of the subscription. The last one is at Until.

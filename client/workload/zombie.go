@@ -8,7 +8,7 @@ import (
 
 	"trial/client"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // zombieSettings are the settings of a zombie.

@@ -13,7 +13,7 @@ import (
 	"trial/checks/znodes"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // DefaultTimeout is the timeout of a session, unless a plan has another one.

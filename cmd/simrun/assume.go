@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"trial/internal/cli"
-	"trial/internal/report"
+	"trial/sim/report"
 )
 
 // assumptionsText lists assumptions under a title, each with the parts of the answer that depend on it. The text also

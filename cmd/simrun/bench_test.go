@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 )
 
 // A running cluster has no CPU times. These three brokers wrote 30 MB in a second, so each core of a broker adds 100 s for a GB.

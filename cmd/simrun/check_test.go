@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 )
 
 func TestCheckOfASavedHistory(t *testing.T) {

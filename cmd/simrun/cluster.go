@@ -12,13 +12,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"trial/internal/brokers"
 	"trial/internal/cli"
 	"trial/internal/parallel"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/brokers"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/report/verdict"
 	"trial/sim/strimzi"
 )
 

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/brokers"
-	"trial/internal/brokers/enginefile"
 	"trial/internal/cli"
 	"trial/internal/xslices"
+	"trial/sim/brokers"
 	"trial/sim/cluster/run"
+	"trial/sim/service/enginefile"
 	"trial/sim/strimzi"
 	"trial/try/command"
 )

@@ -7,11 +7,11 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/lessons/stories"
-	"trial/internal/testkit/trytest"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/lessons/stories"
 	"trial/sim/strimzi"
+	"trial/sim/testkit/trytest"
 )
 
 const oldStrimzi, oldCompose = "testdata/zookeeper/strimzi.yaml", "testdata/zookeeper/docker-compose.yml"

@@ -21,8 +21,8 @@ import (
 
 	"trial/host/serve"
 	"trial/internal/cli"
-	"trial/internal/testkit/oauthtest"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/oauthtest"
+	"trial/sim/testkit/trytest"
 )
 
 const secureShop = "../../sim/strimzi/testdata/shop-secure.yaml"

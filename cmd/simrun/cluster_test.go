@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 )
 
 // tiny writes a file for a cluster with one node, which has both roles and the given storage.

@@ -11,7 +11,7 @@ import (
 
 	"trial/cmd/simrun/internal/hunt"
 	"trial/internal/cli"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 )
 
 // Three parts of five: one ran twice because it was killed in the middle of a line, one has not ended.

@@ -8,11 +8,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"trial/internal/brokers"
 	"trial/internal/cli"
 	"trial/internal/input"
 	"trial/internal/parallel"
 	"trial/internal/xslices"
+	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"trial/checks"
-	"trial/internal/brokers"
 	"trial/internal/cli"
 	"trial/internal/xslices"
+	"trial/sim/brokers"
 	"trial/sim/cluster/compare"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"

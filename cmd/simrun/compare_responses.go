@@ -8,11 +8,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"trial/internal/brokers/oracle"
 	"trial/internal/cli"
 	"trial/internal/input"
 	"trial/internal/parallel"
 	"trial/internal/phrase"
+	"trial/sim/brokers/oracle"
 	"trial/sim/cluster/plan"
 )
 

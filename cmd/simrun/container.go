@@ -13,9 +13,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/host/kafkaenv"
 	"trial/host/serve"
 	"trial/internal/input"
-	"trial/internal/kafkaenv"
 	"trial/internal/textfile"
 )
 

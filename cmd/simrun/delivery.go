@@ -12,10 +12,10 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/parallel"
-	"trial/internal/report"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/report"
 )
 
 // deliveryCommand measures which delivery guarantee each way to consume provides.

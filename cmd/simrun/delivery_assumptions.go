@@ -3,9 +3,9 @@ package main
 import (
 	"slices"
 
-	"trial/internal/report"
 	"trial/internal/xslices"
 	"trial/sim/cluster/scenario"
+	"trial/sim/report"
 )
 
 // deliveryAssumptions returns what the counts of some cases take for granted. They affect the promises of the cases.

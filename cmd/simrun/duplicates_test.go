@@ -6,9 +6,9 @@ import (
 
 	"trial/checks"
 	"trial/internal/cli"
-	"trial/internal/testkit/trytest"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/testkit/trytest"
 )
 
 // summaryOf returns the summary of simrun run for some passes, whose seeds count from 0.

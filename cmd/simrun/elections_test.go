@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"trial/internal/freeport"
-	"trial/internal/testkit/fleet"
+	"trial/sim/testkit/fleet"
 )
 
 // BenchmarkElections kills one of three brokers, each in its own process, and waits until

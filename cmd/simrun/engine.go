@@ -5,15 +5,15 @@ import (
 	"os"
 	"path/filepath"
 
-	"trial/internal/brokers"
-	"trial/internal/brokers/enginefile"
 	"trial/internal/cli"
 	"trial/internal/phrase"
-	"trial/internal/report"
-	"trial/internal/report/failure"
+	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/report"
+	"trial/sim/service/enginefile"
+	"trial/sim/service/failure"
 )
 
 // loadEngine returns the engine of --engine; nil for Trial's own.

@@ -11,11 +11,11 @@ import (
 	"trial/internal/cli"
 	"trial/internal/input"
 	"trial/internal/parallel"
-	"trial/internal/report/explain"
-	"trial/internal/report/failure"
-	"trial/internal/report/recording"
-	"trial/internal/report/why"
 	"trial/sim/cluster/plan"
+	"trial/sim/report/explain"
+	"trial/sim/report/recording"
+	"trial/sim/report/why"
+	"trial/sim/service/failure"
 )
 
 // explainFlags select what simrun explain tells. Without them it explains the verdict.

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/internal/cli"
-	"trial/internal/detruntime"
 	"trial/internal/input"
+	"trial/sim/detruntime"
 )
 
 func newTest() *cobra.Command {

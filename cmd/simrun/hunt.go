@@ -13,10 +13,10 @@ import (
 
 	"trial/cmd/simrun/internal/explore"
 	"trial/cmd/simrun/internal/hunt"
-	"trial/internal/brokers"
 	"trial/internal/cli"
 	"trial/internal/input"
 	"trial/internal/xslices"
+	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"

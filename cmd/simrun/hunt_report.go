@@ -16,11 +16,11 @@ import (
 	"trial/cmd/simrun/internal/hunt"
 	"trial/internal/cli"
 	"trial/internal/phrase"
-	"trial/internal/report/failure"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/situation"
+	"trial/sim/service/failure"
 )
 
 // huntReport prints what a hunt finds, as text or as JSON.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 )
 
 // A hunt without --scenario runs the stored plans of all scenarios that must pass.

@@ -1,4 +1,4 @@
-// This setting lets the seed choose the random bytes of TLS to simulated brokers (internal/tlsend).
+// This setting lets the seed choose the random bytes of TLS to simulated brokers (sim/internal/tlsend).
 //go:debug cryptocustomrand=1
 
 package main

@@ -13,7 +13,7 @@ import (
 	"trial/internal/cli"
 	"trial/internal/lessgc"
 	"trial/internal/mutant"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 	"trial/try/command"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"trial/internal/testkit/manual"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/manual"
+	"trial/sim/testkit/trytest"
 	"trial/try/command"
 )
 

@@ -14,14 +14,14 @@ import (
 	"trial/cmd/simrun/internal/matrix"
 	"trial/cmd/simrun/internal/planfile"
 	"trial/internal/atomicfile"
-	"trial/internal/brokers"
 	"trial/internal/cli"
 	"trial/internal/parallel"
-	"trial/internal/report"
 	"trial/internal/xslices"
+	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/report"
 )
 
 // matrixCommand shows what combinations of settings do under each kind of fault.

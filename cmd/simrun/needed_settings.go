@@ -3,10 +3,10 @@ package main
 import (
 	"slices"
 
-	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/service/rounds"
 )
 
 // neededSettings returns the configs of a failed run, as key=value for --set, that cannot be reset to Kafka's defaults without

@@ -11,8 +11,8 @@ import (
 
 	"trial/clock"
 	"trial/internal/atomicfile"
-	"trial/internal/brokers"
 	"trial/internal/xslices"
+	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )

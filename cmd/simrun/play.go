@@ -18,10 +18,10 @@ import (
 	"trial/cmd/simrun/internal/playserver"
 	"trial/internal/atomicfile"
 	"trial/internal/cli"
-	"trial/internal/lessons/play"
-	"trial/internal/lessons/stories"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/lessons/play"
+	"trial/sim/lessons/stories"
 )
 
 func newPlay() *cobra.Command {

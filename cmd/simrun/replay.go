@@ -15,13 +15,13 @@ import (
 	"trial/engine"
 	"trial/internal/cli"
 	"trial/internal/lessgc"
-	"trial/internal/report"
-	"trial/internal/report/explain"
-	"trial/internal/report/failure"
-	"trial/internal/report/recording"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/report"
+	"trial/sim/report/explain"
+	"trial/sim/report/recording"
+	"trial/sim/service/failure"
 )
 
 const replayHelp = `replay runs a seed or a plan file, and prints the result. To reproduce a seed,

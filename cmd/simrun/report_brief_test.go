@@ -7,8 +7,8 @@ import (
 
 	"trial/checks"
 	"trial/internal/cli"
-	"trial/internal/testkit/trytest"
 	"trial/sim/cluster/run"
+	"trial/sim/testkit/trytest"
 )
 
 func TestAPassIsBriefAndClaimsOnlyWhatRan(t *testing.T) {

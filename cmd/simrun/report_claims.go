@@ -10,10 +10,10 @@ import (
 	"trial/checks"
 	"trial/client/workload"
 	"trial/engine/kafka/weakness"
-	"trial/internal/report"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/report"
 )
 
 // claim is a guarantee in the summary of a pass, such as "exactly-once". It is listed as checked only if each of its rules was evaluated.

@@ -10,14 +10,14 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/escape"
-	"trial/internal/report"
-	"trial/internal/report/failure"
-	"trial/internal/report/recording"
-	"trial/internal/service/baseline"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/shrink"
+	"trial/sim/report"
+	"trial/sim/report/recording"
+	"trial/sim/service/baseline"
+	"trial/sim/service/failure"
 )
 
 // shrunkJSON is one kind of failure of a described engine. Its field names must not change.

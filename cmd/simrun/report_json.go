@@ -10,10 +10,10 @@ import (
 
 	"trial/checks"
 	"trial/internal/cli"
-	"trial/internal/report/failure"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/service/failure"
 )
 
 // jsonReport prints one JSON object per seed.

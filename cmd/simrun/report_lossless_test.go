@@ -9,10 +9,10 @@ import (
 
 	"trial/checks"
 	"trial/internal/cli"
-	"trial/internal/testkit/trytest"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/testkit/trytest"
 )
 
 // calmLossless is a seed whose only fault is the aimed one.

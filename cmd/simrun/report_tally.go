@@ -7,11 +7,11 @@ import (
 
 	"trial/checks"
 	"trial/internal/phrase"
-	"trial/internal/report"
-	"trial/internal/report/failure"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/report"
+	"trial/sim/service/failure"
 )
 
 // tally sums up runs. It keeps no results, so any number of seeds can run. The commands that run one plan use a tally of one.

@@ -11,10 +11,10 @@ import (
 	"trial/checks"
 	"trial/internal/cli"
 	"trial/internal/phrase"
-	"trial/internal/report"
-	"trial/internal/report/failure"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/report"
+	"trial/sim/service/failure"
 )
 
 // show prints the lines of a report with an indentation.

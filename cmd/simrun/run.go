@@ -18,12 +18,12 @@ import (
 	"trial/internal/input"
 	"trial/internal/lessgc"
 	"trial/internal/parallel"
-	"trial/internal/report/failure"
-	"trial/internal/report/recording"
-	"trial/internal/verdict"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/report/recording"
+	"trial/sim/report/verdict"
+	"trial/sim/service/failure"
 )
 
 // runCommand runs a range of seeds.

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"trial/internal/report/failure"
-	"trial/internal/report/recording"
 	"trial/sim/cluster/run"
+	"trial/sim/report/recording"
+	"trial/sim/service/failure"
 )
 
 // withControl repeats a run without its faults, if that is due; see failure.Controls.

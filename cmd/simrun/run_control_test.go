@@ -7,12 +7,12 @@ import (
 	"trial/checks"
 	"trial/engine"
 	"trial/engine/kafka"
-	"trial/internal/brokers/inprocess"
-	"trial/internal/report/failure"
-	"trial/internal/service/baseline"
-	"trial/internal/testkit/trytest"
+	"trial/sim/brokers/inprocess"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/service/baseline"
+	"trial/sim/service/failure"
+	"trial/sim/testkit/trytest"
 )
 
 // planOfBrokerWith has a power failure of a broker that does not sync, and that has further settings.

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"trial/internal/parallel"
-	"trial/internal/report/failure"
-	"trial/internal/verdict"
 	"trial/sim/cluster/run"
+	"trial/sim/report/verdict"
+	"trial/sim/service/failure"
 )
 
 // describedTime is for the seeds of a described engine that can no longer pass, summed over all jobs.

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/hunt"
-	"trial/internal/report/failure"
-	"trial/internal/verdict"
 	"trial/sim/cluster/run"
+	"trial/sim/report/verdict"
+	"trial/sim/service/failure"
 )
 
 func TestTheDefaultOfAFailedEngineEndsInTime(t *testing.T) {

@@ -14,13 +14,13 @@ import (
 	"trial/engine"
 	"trial/engine/kafka"
 	"trial/internal/input"
-	"trial/internal/report/explain"
-	"trial/internal/report/recording"
 	"trial/internal/xslices"
 	"trial/sim"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/report/explain"
+	"trial/sim/report/recording"
 )
 
 // checkOptions draws plans before any of them runs. Most wrong options fail with any seed, but a setting may fail only with some

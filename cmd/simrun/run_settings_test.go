@@ -8,10 +8,10 @@ import (
 	"trial/checks"
 	"trial/engine"
 	"trial/internal/cli"
-	"trial/internal/testkit/trytest"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/testkit/trytest"
 )
 
 func TestASettingThatStallsClientsIsAUsageError(t *testing.T) {

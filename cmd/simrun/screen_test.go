@@ -9,9 +9,9 @@ import (
 
 	"trial/clock"
 	"trial/internal/cli"
-	"trial/internal/testkit/trytest"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
+	"trial/sim/testkit/trytest"
 )
 
 func TestHelpHasEightyColumns(t *testing.T) {

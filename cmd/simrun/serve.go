@@ -14,11 +14,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/cmd/simrun/internal/control"
+	"trial/host/configfile"
+	"trial/host/kafkaenv"
 	"trial/host/serve"
 	"trial/internal/cli"
-	"trial/internal/configfile"
 	"trial/internal/input"
-	"trial/internal/kafkaenv"
 	"trial/internal/textfile"
 )
 

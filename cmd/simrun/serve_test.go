@@ -21,7 +21,7 @@ import (
 	"trial/host/serve"
 	"trial/internal/cli"
 	"trial/internal/freeport"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 )
 
 // serve reports the same addresses on standard output and in its file, and removes the file at its end.

@@ -9,8 +9,8 @@ import (
 
 	"trial/checks"
 	"trial/cmd/simrun/internal/hunt"
-	"trial/internal/brokers"
 	"trial/internal/cli"
+	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/shrink"

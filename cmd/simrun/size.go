@@ -12,7 +12,7 @@ import (
 	"trial/internal/amount"
 	"trial/internal/cli"
 	"trial/internal/input"
-	"trial/internal/report"
+	"trial/sim/report"
 )
 
 // sizeCommand computes how large a cluster has to be.

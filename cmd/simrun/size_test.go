@@ -7,7 +7,7 @@ import (
 
 	"trial/cmd/simrun/internal/sizing"
 	"trial/internal/cli"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 )
 
 func TestSizeTakesRatesAsPeopleKnowThem(t *testing.T) {

@@ -10,15 +10,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/internal/atomicfile"
-	"trial/internal/brokers"
-	"trial/internal/brokers/enginefile"
 	"trial/internal/cli"
-	"trial/internal/lessons/stories"
-	"trial/internal/report/timeline"
 	"trial/internal/xslices"
+	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/lessons/stories"
+	"trial/sim/report/timeline"
+	"trial/sim/service/enginefile"
 )
 
 // storyCommand runs a story.

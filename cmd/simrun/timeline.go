@@ -13,11 +13,11 @@ import (
 	"trial/internal/atomicfile"
 	"trial/internal/cli"
 	"trial/internal/phrase"
-	"trial/internal/report/failure"
-	"trial/internal/report/recording"
-	"trial/internal/report/timeline"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/report/recording"
+	"trial/sim/report/timeline"
+	"trial/sim/service/failure"
 )
 
 func newShow() *cobra.Command {

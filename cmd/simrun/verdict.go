@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/internal/cli"
-	"trial/internal/verdict"
+	"trial/sim/report/verdict"
 	"trial/try/command"
 )
 

@@ -9,10 +9,10 @@ import (
 	"trial/internal/cli"
 	"trial/internal/input"
 	"trial/internal/parallel"
-	"trial/internal/report/explain"
-	"trial/internal/report/recording"
-	"trial/internal/report/why"
 	"trial/sim/cluster/scenario"
+	"trial/sim/report/explain"
+	"trial/sim/report/recording"
+	"trial/sim/report/why"
 	"trial/try/command"
 )
 

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"os"
 
-	"trial/internal/detruntime"
 	"trial/internal/escape"
+	"trial/sim/detruntime"
 )
 
 func main() {

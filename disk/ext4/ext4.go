@@ -9,7 +9,7 @@
 //   - each overwritten page has one of its versions since the last sync, whatever the other pages have
 //   - data that replaces a file, by a rename or after a truncation to zero, is committed as an entry is
 //
-// Not here: the bytes of files, the directories, and the odds of each outcome (disk/simdisk, internal/program/supervisor).
+// Not here: the bytes of files, the directories, and the odds of each outcome (disk/simdisk, sim/linux/supervisor).
 package ext4
 
 import "trial/clock"

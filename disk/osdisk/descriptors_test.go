@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"trial/disk/internal/disktest"
 	"trial/engine"
-	"trial/internal/testkit/disktest"
 )
 
 // bounded returns a driver with a limit for the descriptors of its disk.

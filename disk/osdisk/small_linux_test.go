@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"trial/internal/testkit/disktest"
+	"trial/disk/internal/disktest"
 )
 
 // smallDriver is a disk on a separate file system, whose size can be set.

@@ -5,8 +5,8 @@ import (
 	"sync"
 	"testing"
 
+	"trial/disk/internal/disktest"
 	"trial/engine"
-	"trial/internal/testkit/disktest"
 )
 
 // driver runs operations on a Disk and waits for them.

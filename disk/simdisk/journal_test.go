@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"trial/clock"
+	"trial/disk/internal/disktest"
 	"trial/engine"
-	"trial/internal/testkit/disktest"
 )
 
 func TestAJournalPassesTheSuiteOfDisks(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 
 	"trial/clock"
 	"trial/clock/virtual"
+	"trial/disk/internal/disktest"
 	"trial/engine"
-	"trial/internal/testkit/disktest"
 )
 
 // bench is a volume with its own timeline.

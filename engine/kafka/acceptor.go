@@ -7,7 +7,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/internal/quota"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // acceptor limits the number of connections of a listener and the rate of new ones

@@ -8,7 +8,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/internal/replica"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // delayedDeleteRecords is a DeleteRecords request that waits for replicas (DelayedDeleteRecords).

@@ -16,8 +16,8 @@ import (
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/internal/session"
 	"trial/engine/kafka/plog"
+	"trial/engine/timers"
 	"trial/internal/record"
-	"trial/internal/timers"
 )
 
 // delayedFetch is the fetch request of a connection, from the first read of the logs to the

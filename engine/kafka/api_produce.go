@@ -10,8 +10,8 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/internal/replica"
+	"trial/engine/timers"
 	"trial/internal/record"
-	"trial/internal/timers"
 	"trial/internal/xkerr"
 )
 

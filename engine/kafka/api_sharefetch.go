@@ -8,7 +8,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/internal/frame"
 	"trial/engine/kafka/internal/share"
-	"trial/internal/timers"
+	"trial/engine/timers"
 	"trial/internal/xkerr"
 )
 

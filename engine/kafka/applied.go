@@ -8,7 +8,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // Kafka answers CreateTopics when the controller has committed the topic. Brokers apply

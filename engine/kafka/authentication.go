@@ -17,8 +17,8 @@ import (
 	"trial/engine/kafka/ondemand"
 	"trial/engine/kafka/sasl"
 	"trial/engine/kafka/security"
+	"trial/engine/timers"
 	"trial/internal/javahash"
-	"trial/internal/timers"
 	"trial/internal/wire"
 )
 

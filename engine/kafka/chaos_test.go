@@ -11,7 +11,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/view"
-	"trial/internal/testkit/sweep"
+	"trial/sim/testkit/sweep"
 )
 
 // TestKillsAndNetworkPartitionsLoseNoAcknowledgedRecord runs a cluster through random

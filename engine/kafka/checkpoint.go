@@ -8,7 +8,7 @@ import (
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/plog/format"
 	"trial/engine/kafka/view"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // checkpoints are the files of a volume with offsets of its partitions that a restart

@@ -11,7 +11,7 @@ import (
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/plog/format"
 	"trial/engine/kafka/view"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // futureLog is the log that will replace the current log of a replica, in another log

@@ -5,7 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // idleConns closes connections that have received and sent nothing for

@@ -8,7 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/internal/peer"
-	"trial/internal/timers"
+	"trial/engine/timers"
 	"trial/internal/wire"
 )
 

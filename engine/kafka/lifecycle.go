@@ -13,7 +13,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
-	"trial/internal/timers"
+	"trial/engine/timers"
 	"trial/internal/xkerr"
 )
 

@@ -7,7 +7,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/internal/replica"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // handleWriteTxnMarkers answers WriteTxnMarkers 1-2, with which a transaction

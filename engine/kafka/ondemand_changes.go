@@ -6,7 +6,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/ondemand"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // ruleChanges has the requests in progress that a change of the rules affects.

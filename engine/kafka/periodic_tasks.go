@@ -4,7 +4,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // periodicTask is a periodic task of a running broker.

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // pipeline has the produce requests of a connection whose responses are not sent yet

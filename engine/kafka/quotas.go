@@ -7,7 +7,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/internal/quota"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // quotas are the client quotas of a node (QuotaFactory.QuotaManagers). The broker and the controller of a

@@ -20,8 +20,8 @@ import (
 	"trial/engine/kafka/ondemand"
 	"trial/engine/kafka/view"
 	"trial/internal/record"
-	"trial/internal/testkit/sweep"
 	"trial/internal/wire"
+	"trial/sim/testkit/sweep"
 )
 
 // queue is the partition t-0 as the share group g sees it. Its consumers send no heartbeats, because leaders

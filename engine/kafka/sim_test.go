@@ -9,8 +9,8 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
-	"trial/internal/testkit/sweep"
 	"trial/sim/testhost"
+	"trial/sim/testkit/sweep"
 )
 
 // simulated is a cluster of three brokers. Its network, disks and processors have the

@@ -6,7 +6,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // Stop shuts the broker down cleanly: the controller moves its leaderships to other

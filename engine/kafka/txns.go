@@ -12,7 +12,7 @@ import (
 	"trial/engine/kafka/coord"
 	"trial/engine/kafka/internal/peer"
 	"trial/engine/kafka/txn"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // txnEnv gives transaction coordinators access to their broker.

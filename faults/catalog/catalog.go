@@ -5,10 +5,10 @@
 // # Invariants
 //
 //   - no property has a default: the zero value of each field means "not declared", and a test rejects it
-//   - each place that supports a fault applies its example in a test (internal/testkit/faulttest)
+//   - each place that supports a fault applies its example in a test (sim/testkit/faulttest)
 //
 // Not here: the effects of faults (faults, and the worlds that implement its interfaces), the weights of generated faults (faults,
-// internal/service), and workload events, injection points and triggers (sim/cluster/where).
+// sim/service), and workload events, injection points and triggers (sim/cluster/where).
 package catalog
 
 // Fault declares one action of package faults.
@@ -136,7 +136,7 @@ const (
 // Survival says when Kafka's clients normally survive a fault. If a service exits during such a fault, Trial warns.
 type Survival int
 
-// The values. internal/service/rounds has the limits of each.
+// The values. sim/service/rounds has the limits of each.
 const (
 	MayGiveUp    Survival = iota + 1
 	AsAbsence             // one broker or another instance is away

@@ -74,7 +74,7 @@ var table = []Fault{
 		Kind: DelayKind, Group: OnlyAll, Family: Refusals, Clients: MayGiveUp, Drawn: ByDefault, Support: volumes,
 	},
 	{
-		Name: "latetimer", Example: "latetimer broker-heartbeat of n1 by 0.8s for 5s", Effect: "delays one [class of timers](../../internal/timers/timers.go)",
+		Name: "latetimer", Example: "latetimer broker-heartbeat of n1 by 0.8s for 5s", Effect: "delays one [class of timers](../../engine/timers/timers.go)",
 		Syntax: For | By | TimerClass, Target: Timers, Harm: Delays, Milder: None,
 		Kind: DelayKind, Group: Crashes, Family: Ends, Clients: MayGiveUp, Drawn: ByDefault,
 		Support: everywhere("late timers").but(Broker, VirtualTime, RealTime, Live).but(OwnTimers, Engines).but(UnderTest, Stores).but(Kafka, OwnSystem),

@@ -13,8 +13,8 @@ import (
 
 	"trial/client"
 	"trial/engine/kafka/sasl"
+	"trial/host/configfile"
 	"trial/host/internal/tlsconf"
-	"trial/internal/configfile"
 )
 
 // Properties are the configs of a client. The zero value is for a listener without TLS and SASL.

@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/host/serve"
-	"trial/internal/testkit/tlstest"
+	"trial/sim/testkit/tlstest"
 )
 
 // encrypted has the files of a cluster whose nodes authenticate each other with certificates. Clients may have one.

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"trial/host/serve"
-	"trial/internal/testkit/servetest"
+	"trial/sim/testkit/servetest"
 )
 
 // fingerprint describes the names, times and contents of a directory, and sets the permission to write.

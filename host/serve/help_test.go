@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/host/serve"
-	"trial/internal/testkit/servetest"
+	"trial/sim/testkit/servetest"
 )
 
 func TestMain(m *testing.M) { servetest.Main(m) }

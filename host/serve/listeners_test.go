@@ -18,7 +18,7 @@ import (
 
 	"trial/engine/kafka"
 	"trial/host/serve"
-	"trial/internal/testkit/tlstest"
+	"trial/sim/testkit/tlstest"
 )
 
 // replicated is a topic whose records need the connections between three brokers.

@@ -8,7 +8,7 @@ import (
 
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/configs"
-	"trial/internal/configfile"
+	"trial/host/configfile"
 )
 
 // logNoEffect logs the configs that have no effect here, and those that Kafka does not define, in

@@ -21,7 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"trial/host/serve"
-	"trial/internal/testkit/oauthtest"
+	"trial/sim/testkit/oauthtest"
 )
 
 // withProvider is a server.properties in which clients and nodes have signed tokens. The provider has a certificate of its own.

@@ -5,7 +5,7 @@ import (
 	"os"
 	"slices"
 
-	"trial/internal/configfile"
+	"trial/host/configfile"
 )
 
 // ReadProperties reads a server.properties in Java's syntax, as Kafka does. It skips a byte order

@@ -15,8 +15,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"trial/host/serve"
-	"trial/internal/testkit/oauthtest"
-	"trial/internal/testkit/servetest"
+	"trial/sim/testkit/oauthtest"
+	"trial/sim/testkit/servetest"
 )
 
 // wantRights checks a permission that the broker decides, and one that the controller decides from an envelope.

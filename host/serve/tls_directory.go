@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"trial/engine/kafka/sasl"
+	"trial/host/clientfile"
 	"trial/host/internal/tlsconf"
 	"trial/internal/atomicfile"
-	"trial/internal/clientfile"
 	"trial/internal/textfile"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/host/serve"
-	"trial/internal/testkit/servetest"
+	"trial/sim/testkit/servetest"
 )
 
 // transact writes records in a transaction, to the partitions in turn, and ends it.

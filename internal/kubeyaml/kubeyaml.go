@@ -1,6 +1,6 @@
 // Package kubeyaml parses the files that kubectl accepts, and recognizes templates that a tool must render first.
 //
-// Not here: what the resources mean (sim/strimzi, internal/service/spec).
+// Not here: what the resources mean (sim/strimzi, sim/service/spec).
 package kubeyaml
 
 import (

@@ -8,5 +8,5 @@
 // postgres://bob:orders@db. Hiding it everywhere would garble reports, break replay commands, change the identity of
 // failures, and give the value away.
 //
-// Not here: which variables and commands a test has (internal/service/spec, sim/bubble).
+// Not here: which variables and commands a test has (sim/service/spec, sim/bubble).
 package secret

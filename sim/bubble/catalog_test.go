@@ -6,7 +6,7 @@ import (
 
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/testkit/faulttest"
+	"trial/sim/testkit/faulttest"
 )
 
 func TestAServiceGetsEachFaultThatLiveClaims(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"trial/engine"
-	"trial/internal/program/clientlink"
+	"trial/sim/linux/clientlink"
 )
 
 // node is a client node: the simulated program that passes data between the network and the user's

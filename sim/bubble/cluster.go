@@ -12,10 +12,10 @@ import (
 
 	"trial/internal/escape"
 	"trial/internal/reuse"
-	"trial/internal/tlsend"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"
+	"trial/sim/internal/tlsend"
 )
 
 // Config configures Run.

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"trial/internal/program/clientlink"
+	"trial/sim/linux/clientlink"
 )
 
 // sendBuffer is the number of bytes that a client can write before the broker has read

@@ -1,9 +1,9 @@
 package bubble
 
-import "trial/internal/process"
+import "trial/sim/internal/process"
 
 // follow lets the bubble of the calling goroutine follow the seed, if the program has the patched
-// runtime of internal/detruntime. It must be the first call in the bubble.
+// runtime of sim/detruntime. It must be the first call in the bubble.
 func follow(seed uint64, inOrder bool) {
 	if inOrder {
 		process.FollowInOrder(seed)

@@ -83,7 +83,7 @@
 //   - no code here holds a mutex for longer than it takes to copy bytes
 //   - a killed process has no further effect: none on the network, and with the patched runtime none at all
 //
-// Not here: the runtime that makes the client's own goroutines deterministic (internal/detruntime; this package enables
+// Not here: the runtime that makes the client's own goroutines deterministic (sim/detruntime; this package enables
 // it if present), real sockets, how a cluster is built and checked (sim/cluster), code for a particular client
 // (sim/bubble/acked).
 package bubble

@@ -7,12 +7,12 @@ import (
 	"sync/atomic"
 	"time"
 
+	"trial/checks/wiretap"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/process"
-	"trial/internal/program"
-	"trial/internal/wiretap"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/process"
+	"trial/sim/linux"
 )
 
 // driver owns the world and keeps its time equal to the bubble's clock.
@@ -22,7 +22,7 @@ type driver struct {
 	nodes     []*node
 	services  []*Service
 	programs  []*Program
-	world     *program.World // runs the programs; nil without any
+	world     *linux.World // runs the programs; nil without any
 	tracer    *tracer
 	start     time.Time
 	limit     time.Duration

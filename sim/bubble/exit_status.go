@@ -7,8 +7,8 @@ import (
 	"runtime"
 	"strings"
 
-	"trial/internal/program"
-	"trial/internal/service/exits"
+	"trial/sim/linux"
+	"trial/sim/linux/exits"
 )
 
 // statusOfCaller describes the call of os.Exit that the calling goroutine is in.
@@ -51,7 +51,7 @@ func lastPrinted() []string {
 }
 
 // statusOf describes an exit of a program.
-func (d *driver) statusOf(machine string, exit program.Exit) error {
+func (d *driver) statusOf(machine string, exit linux.Exit) error {
 	e := &exits.StatusError{Status: exit.Status.String()}
 	for _, x := range d.world.Endings {
 		if x.Machine == machine && x.At == exit.At && !x.Race {

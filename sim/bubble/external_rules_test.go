@@ -15,9 +15,9 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/internal/testkit/sweep"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
+	"trial/sim/testkit/sweep"
 )
 
 // Correct clients of every kind violate no rule, whatever the faults lose and whatever removes their records.

@@ -8,8 +8,8 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/process"
-	"trial/internal/program/clientlink"
+	"trial/sim/internal/process"
+	"trial/sim/linux/clientlink"
 )
 
 // incarnation is one process of a service's machine: a goroutine that calls the service's function, and

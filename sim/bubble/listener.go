@@ -8,7 +8,7 @@ import (
 	"syscall"
 
 	"trial/engine"
-	"trial/internal/program/clientlink"
+	"trial/sim/linux/clientlink"
 )
 
 // listener accepts connections from client nodes.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/process"
+	"trial/sim/internal/process"
 )
 
 // Clients hold mutexes while they wait for a response, and other goroutines wait for these mutexes. With Go's own

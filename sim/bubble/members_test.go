@@ -15,9 +15,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/testkit/sweep"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
+	"trial/sim/testkit/sweep"
 )
 
 // Three unmodified members of a group with default settings are killed and paused while records arrive. Each

@@ -3,8 +3,8 @@ package bubble
 import (
 	"time"
 
-	"trial/internal/program/clientlink"
 	"trial/sim/cluster/world"
+	"trial/sim/linux/clientlink"
 )
 
 // Observer sees the Kafka frames between client nodes and brokers, as the clients see them. So it

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/process"
 	"trial/sim/cluster"
+	"trial/sim/internal/process"
 )
 
 // Open starts the cluster inside a synctest bubble and calls f. Unlike Run, it does not wait for the topics, and f ends

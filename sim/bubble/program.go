@@ -10,17 +10,17 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/process"
-	"trial/internal/program"
 	"trial/internal/secret"
-	"trial/internal/service/goprogram"
+	"trial/sim/internal/process"
+	"trial/sim/linux"
+	"trial/sim/service/goprogram"
 )
 
 // Program is an external program, in any language, that runs on its own machines in virtual time.
 type Program struct {
 	code
 	c       *Cluster
-	service *program.Service
+	service *linux.Service
 	onLine  []func(machine, line string)
 }
 
@@ -47,11 +47,11 @@ func (c *Cluster) Program(name string, replicas int, command ...string) (*Progra
 		}
 		command = slices.Concat(command[:first], []string{built.Path}, args)
 	}
-	p := &Program{c: c, service: &program.Service{Name: name, Dir: dir, Restart: program.OnFailure}}
+	p := &Program{c: c, service: &linux.Service{Name: name, Dir: dir, Restart: linux.OnFailure}}
 	for i := range replicas {
 		p.service.Names = append(p.service.Names, fmt.Sprint(name, "-", i+1))
 	}
-	p.service.Command = func(m *program.Machine) (args, env []string) {
+	p.service.Command = func(m *linux.Machine) (args, env []string) {
 		for _, arg := range command {
 			args = append(args, strings.ReplaceAll(arg, "{{brokers}}", m.Brokers()))
 		}
@@ -141,11 +141,11 @@ func (d *driver) openPrograms() (err error) {
 	if d.tracer == nil {
 		d.tracer = startTracer()
 	}
-	var w *program.World
-	if d.tracer.do(func() { w, err = program.Open(d.live, program.Config{Epoch: d.start, Go: d.watch.outside}) }); err != nil {
+	var w *linux.World
+	if d.tracer.do(func() { w, err = linux.Open(d.live, linux.Config{Epoch: d.start, Go: d.watch.outside}) }); err != nil {
 		return err
 	}
-	d.world, w.OnLine = w, func(m *program.Machine, l program.Line) {
+	d.world, w.OnLine = w, func(m *linux.Machine, l linux.Line) {
 		for _, p := range d.programs {
 			for _, f := range p.onLine {
 				if p.service == m.Service {

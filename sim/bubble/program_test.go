@@ -6,12 +6,12 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/program"
 	"trial/sim/bubble"
+	"trial/sim/linux"
 )
 
 func TestTheSecretsOfAProgramAreHidden(t *testing.T) {
-	if why := program.VirtualTime(); why != nil {
+	if why := linux.VirtualTime(); why != nil {
 		t.Skip(why)
 	}
 	bubble.Run(t, bubble.Config{Plan: quick(t, 1)}, func(t *testing.T, c *bubble.Cluster) {

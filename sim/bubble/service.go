@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"trial/internal/phrase"
-	"trial/internal/process"
 	"trial/sim/cluster/world"
+	"trial/sim/internal/process"
 )
 
 // Service is a function that runs as processes on its own machines. Faults kill, pause and restart it, as they do

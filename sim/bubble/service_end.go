@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/process"
-	"trial/internal/program/clientlink"
+	"trial/sim/internal/process"
+	"trial/sim/linux/clientlink"
 )
 
 // endServices ends all services at the end of the run. A clean end happens after all faults have ended, and

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"trial/engine"
-	"trial/internal/process"
 	"trial/sim/cluster/scenario"
+	"trial/sim/internal/process"
 )
 
 // runCalm runs f with a cluster that has no faults.

@@ -11,9 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
-	"trial/internal/testkit/sweep"
 	"trial/sim/bubble"
 	"trial/sim/cluster/run"
+	"trial/sim/testkit/sweep"
 )
 
 // No rule checks share groups, but the other rules must accept what brokers do for them: retries, the deletion of

@@ -12,10 +12,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/process"
-	"trial/internal/testkit/sweep"
 	"trial/sim/bubble"
 	"trial/sim/cluster/plan"
+	"trial/sim/internal/process"
+	"trial/sim/testkit/sweep"
 )
 
 // storm injects faults while a client works. It returns when all faults have ended.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"trial/engine"
-	"trial/internal/program/clientlink"
+	"trial/sim/linux/clientlink"
 )
 
 // maxSegment is the largest number of bytes in a segment.

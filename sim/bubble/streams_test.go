@@ -15,10 +15,10 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/internal/testkit/sweep"
 	"trial/sim/bubble"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/testkit/sweep"
 )
 
 // Members of a streams group come and go, hang and commit late, during the faults of a plan. Rule G12 must follow them.

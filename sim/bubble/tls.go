@@ -4,7 +4,7 @@ import (
 	"crypto/tls"
 	"sync"
 
-	"trial/internal/tlsend"
+	"trial/sim/internal/tlsend"
 )
 
 // tlsConn is a connection to a broker on which the client may speak TLS. The broker's side of TLS ends here, on the

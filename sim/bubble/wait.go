@@ -4,7 +4,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"trial/internal/process"
+	"trial/sim/internal/process"
 )
 
 // idleWait lets the driver wait until every goroutine of the bubble is blocked. With Go's own runtime, the

@@ -11,8 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"trial/internal/process"
 	"trial/internal/traceback"
+	"trial/sim/internal/process"
 )
 
 // watchdog runs outside the bubble, in real time. It ends the process if virtual time

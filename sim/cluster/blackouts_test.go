@@ -6,8 +6,8 @@ import (
 
 	"trial/client/workload"
 	"trial/clock"
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
+	"trial/sim/testkit/sweep"
 )
 
 // syncsFirst reports whether all in-sync replicas sync a record before the producer gets its

@@ -3,8 +3,8 @@ package cluster
 import (
 	"testing"
 
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
+	"trial/sim/testkit/sweep"
 )
 
 // Brokers join, leave and are replaced during the fault phase without a violation.

@@ -8,11 +8,11 @@ import (
 	"trial/engine/kafka"
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/brokers/inprocess"
-	"trial/internal/testkit/faulttest"
+	"trial/sim/brokers/inprocess"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/testkit/faulttest"
 )
 
 // The two restarts make the broker truncate, rename and delete files, so that faults such as failtruncate can fire.
@@ -64,7 +64,7 @@ func TestTheClusterAppliesEachFaultThatItClaims(t *testing.T) {
 			faulttest.EachClaim(t, place, node, func(t *testing.T, f faults.Fault) string {
 				switch d := catalog.Of(f.Action); {
 				case d.Target == catalog.Thread:
-					t.Skip("only brokers that are processes have threads; internal/program tests those")
+					t.Skip("only brokers that are processes have threads; sim/linux tests those")
 				case place == catalog.Simulated && (d.Target == catalog.Requests || d.Target == catalog.Permissions):
 					t.Skip("the brokers apply it, and only to a service; sim/bubble tests that")
 				case d.Target == catalog.Timers && place == catalog.Simulated:

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/scenario"
+	"trial/sim/testkit/sweep"
 )
 
 // Each delivery guarantee holds under every fault of the table.

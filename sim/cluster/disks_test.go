@@ -6,7 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/testkit/sweep"
+	"trial/sim/testkit/sweep"
 )
 
 // runFaults runs seed 1 of the scenario calm with the given faults.

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
+	"trial/sim/testkit/sweep"
 )
 
 // After a leader was killed, its partition gets a new leader within the bounds that follow from the

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"trial/faults"
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
+	"trial/sim/testkit/sweep"
 )
 
 // A correct engine detects every corrupted frame and continues.

@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"trial/client/workload"
-	"trial/internal/testkit/sweep"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/testkit/sweep"
 )
 
 func losslessPlan(t *testing.T, elr bool, topic, producer, faults string) Plan {

@@ -10,8 +10,8 @@ import (
 
 	"trial/client/workload"
 	"trial/faults"
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/scenario"
+	"trial/sim/testkit/sweep"
 )
 
 func TestPlansPrintAndParseBack(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
+	"trial/sim/testkit/sweep"
 )
 
 // podPlan changes a generated plan: nodes have separate or combined roles, racks, and several

@@ -8,9 +8,9 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/testkit/sweep"
 )
 
 // rolled runs a rolling restart in a cluster without other faults. It returns the restarted nodes, the writes

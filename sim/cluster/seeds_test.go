@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
+	"trial/sim/testkit/sweep"
 )
 
 // The correct engine violates no rule, in either mode, and two runs of a seed have the same hash. The

@@ -3,8 +3,8 @@ package cluster
 import (
 	"testing"
 
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
+	"trial/sim/testkit/sweep"
 )
 
 // Reassignments are throttled in one of two plans, at the leader and at the follower. After the fault

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"trial/client/workload"
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
+	"trial/sim/testkit/sweep"
 )
 
 // No rule is violated when an admin workload elects leaders, sets min.insync.replicas and adds

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/service/coverage"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/coverage"
+	"trial/sim/service/promise"
 )
 
 // book notes a claim. A loop can make one several times; then it holds if it has held once.

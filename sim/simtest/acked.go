@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service/ledger"
-	"trial/internal/service/promise"
-	"trial/internal/wiretap"
+	"trial/checks/wiretap"
 	"trial/internal/xslices"
+	"trial/sim/service/ledger"
+	"trial/sim/service/promise"
 )
 
 // Acked returns the records that brokers have acknowledged so far in the given topics, or in all topics if none is

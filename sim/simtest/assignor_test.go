@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"trial/client"
-	"trial/internal/testkit/sweep"
 	"trial/sim/internal/testrun"
+	"trial/sim/testkit/sweep"
 )
 
 type partitionsByMember = map[string][]client.TopicPartition

@@ -7,12 +7,12 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service/goprogram"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
-	"trial/internal/service/sequence"
 	"trial/internal/xslices"
 	"trial/sim/cluster/scripted"
+	"trial/sim/service/goprogram"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/sim/service/sequence"
 )
 
 // commitLine implements sequence.Run.CommitLine. The real client of a LiveCluster.Service commits on a goroutine of its own, so

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/service/exits"
-	"trial/internal/service/promise"
+	"trial/sim/linux/exits"
+	"trial/sim/service/promise"
 )
 
 func TestRunAuditsCommitsAndCrashes(t *testing.T) {

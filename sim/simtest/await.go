@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/testconfig"
+	"trial/sim/service/promise"
 )
 
 // Condition is something that [Cluster.Await] can wait for. Creating a condition doesn't wait.

@@ -5,9 +5,9 @@ import (
 
 	"trial/checks"
 	"trial/engine/kafka/weakness"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/promise"
 )
 
 // stalledBy ends the function after a wait that a weakness has kept from ending.

@@ -4,13 +4,13 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service/coverage"
-	"trial/internal/service/known"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/internal/sharedmem"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/coverage"
+	"trial/sim/service/known"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
 )
 
 // broke is called before a broken promise is reported with a key. It looks for a cause outside the code of the service.

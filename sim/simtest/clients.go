@@ -9,11 +9,11 @@ import (
 	"trial/checks/history"
 	"trial/client"
 	"trial/clock"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
 	"trial/sim/internal/testconfig"
+	"trial/sim/service/promise"
 )
 
 // Producer is a simulated producer. It uses the Java producer's defaults: acks=all, idempotence, and retries for two

@@ -8,8 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
@@ -20,6 +18,8 @@ import (
 	"trial/sim/internal/sharedmem"
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
 )
 
 // Cluster is the simulated cluster for one run. In [Run], use it only from the test function and its services, never

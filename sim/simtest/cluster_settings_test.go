@@ -13,9 +13,9 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/faults"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/report/verdict"
 )
 
 var plainTopic = []Topic{{Name: "orders"}}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/service/search"
+	"trial/sim/service/search"
 )
 
 func TestOneSeedWithoutTrafficFailsNoTest(t *testing.T) {

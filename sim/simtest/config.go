@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"time"
 
-	"trial/internal/service"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/internal/testconfig"
+	"trial/sim/service"
 )
 
 // Config describes a test's cluster, faults and seeds. Only Topics is required.

@@ -9,9 +9,9 @@ import (
 
 	"trial/client"
 	"trial/clock"
-	"trial/internal/service/promise"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
+	"trial/sim/service/promise"
 )
 
 // consumer has the calls that a [GroupConsumer] and a [StandaloneConsumer] share.

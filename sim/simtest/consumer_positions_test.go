@@ -13,7 +13,7 @@ import (
 
 	"trial/client"
 	"trial/clock"
-	"trial/internal/service/exits"
+	"trial/sim/linux/exits"
 )
 
 // The brokers' rules must not blame them for where an application seeks, or for the offsets that it then commits.

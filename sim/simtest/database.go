@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/process"
 	"trial/sim/internal/fakedb"
+	"trial/sim/internal/process"
 )
 
 // ErrUnknownOutcome is returned by [Cluster.Transaction] when the transaction may or may not have committed.

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/service/exits"
 	"trial/sim/internal/driver"
+	"trial/sim/linux/exits"
 )
 
 // ledgerTest stores orders. store gets a function that runs one transaction.

@@ -8,11 +8,11 @@ import (
 	"sync"
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
-	"trial/internal/service/sequence"
 	"trial/internal/xslices"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/sim/service/sequence"
 )
 
 // Effects records a service's side effects, such as charges, messages or database rows. Its checks match them by id

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"trial/checks/history"
-	"trial/internal/service/promise"
-	"trial/internal/wiretap"
+	"trial/checks/wiretap"
+	"trial/sim/service/promise"
 )
 
 // Go's own runtime cannot end the goroutines of a killed process, so they may still add effects.

@@ -12,10 +12,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/service/ledger"
-	"trial/internal/service/promise"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/ledger"
+	"trial/sim/service/promise"
 )
 
 // liveOutcome runs a function once, with the first seed of the test.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"trial/internal/service/promise"
+	"trial/sim/service/promise"
 )
 
 // topicEffects says which records are effects.

@@ -11,9 +11,9 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka"
-	"trial/internal/brokers/firstrun"
-	"trial/internal/brokers/inprocess"
 	"trial/internal/xslices"
+	"trial/sim/brokers/firstrun"
+	"trial/sim/brokers/inprocess"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/driver"
 )

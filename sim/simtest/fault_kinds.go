@@ -1,6 +1,6 @@
 package simtest
 
-import "trial/internal/service"
+import "trial/sim/service"
 
 // Faults selects a run's random faults. To test your own code, you usually want Everywhere.
 //

@@ -10,11 +10,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/faults"
-	"trial/internal/service"
-	"trial/internal/service/promise"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/driver"
 	"trial/sim/internal/testrun"
+	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 func sendFor(c *Cluster, shop *Producer, topic string, d time.Duration) {

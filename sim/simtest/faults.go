@@ -9,14 +9,14 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/testrun"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
 )
 
 // tell notes that a fault has begun.

@@ -11,11 +11,11 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/service"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/where"
+	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // feed has the records of one call of SendEvery. The events of a situation change when they are sent.

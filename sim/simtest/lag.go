@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"trial/internal/wiretap"
+	"trial/checks/wiretap"
 	"trial/internal/xslices"
 	"trial/sim/cluster/scripted"
 )

@@ -6,9 +6,9 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/internal/testrun"
+	"trial/sim/report/verdict"
 )
 
 // Caller is a client in a history of package trial/sim/linear. It gives operations their virtual times, and their client's name in a

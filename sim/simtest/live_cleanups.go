@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/process"
+	"trial/sim/internal/process"
 	"trial/sim/internal/testrun"
 )
 

@@ -3,8 +3,8 @@ package simtest
 import (
 	"time"
 
-	"trial/internal/service/rounds"
 	"trial/sim/cluster/run"
+	"trial/sim/service/rounds"
 )
 
 // givenFaults tracks the written and the random faults up to the next Calm, in a run of Live without a situation. Those

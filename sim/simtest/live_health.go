@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
 )
 
 // checkHealth follows the function of Live, and judges the time from its first record to its first fault. The test owns the workload,

@@ -5,11 +5,11 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/sequence"
 	"trial/internal/xslices"
 	"trial/sim/internal/testrun"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/sequence"
 )
 
 // beginRound schedules the round of an attempt. Its sudden kills have an injector of their own, because a run with random faults must

@@ -9,10 +9,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/internal/driver"
 	"trial/sim/internal/testrun"
+	"trial/sim/report/verdict"
 )
 
 // franz-go holds a mutex while it joins a group, also between two attempts, and its automatic commit waits for that mutex.

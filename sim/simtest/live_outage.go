@@ -7,12 +7,12 @@ import (
 
 	"trial/clock"
 	"trial/faults/catalog"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
-	"trial/internal/service/sequence"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/sim/service/sequence"
 )
 
 // The times of a fault that stays.

@@ -3,9 +3,9 @@ package simtest
 import (
 	"errors"
 
-	"trial/internal/service/goprogram"
-	"trial/internal/service/promise"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/goprogram"
+	"trial/sim/service/promise"
 )
 
 // Only a run shows which Go packages the function gives to Program. Its process then names the package, and ends. The process of the

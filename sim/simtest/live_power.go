@@ -5,10 +5,10 @@ import (
 	"runtime"
 	"slices"
 
-	"trial/internal/process"
-	"trial/internal/service/promise"
-	"trial/internal/verdict"
 	"trial/sim/internal/child"
+	"trial/sim/internal/process"
+	"trial/sim/report/verdict"
+	"trial/sim/service/promise"
 )
 
 // notePowerFailure records a coverage gap for each machine that might have lost data. Files are real, so it loses none.

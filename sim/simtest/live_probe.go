@@ -9,13 +9,13 @@ import (
 	"time"
 	"unsafe"
 
-	"trial/internal/process"
-	"trial/internal/service/promise"
 	"trial/internal/traceback"
 	"trial/internal/xslices"
 	"trial/sim/internal/child"
+	"trial/sim/internal/process"
 	"trial/sim/internal/sharedmem"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/promise"
 )
 
 // followStarts lets the function of a service note each of its starts, and obey the probe.

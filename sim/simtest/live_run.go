@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/sequence"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
 	"trial/sim/internal/child"
@@ -17,6 +15,8 @@ import (
 	"trial/sim/internal/sharedmem"
 	"trial/sim/internal/testrun"
 	"trial/sim/internal/usercode"
+	"trial/sim/service/promise"
+	"trial/sim/service/sequence"
 )
 
 // Live calls fn once for each seed and fault scenario, each time with a new cluster. Unlike in [Run], all goroutines

@@ -8,10 +8,10 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/service"
-	"trial/internal/service/rounds"
 	"trial/sim/bubble"
 	"trial/sim/cluster/run"
+	"trial/sim/service"
+	"trial/sim/service/rounds"
 )
 
 // live is the scheduler of Live. Any goroutine may use the simulation, and virtual time passes while all of them wait.

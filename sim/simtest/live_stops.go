@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/program/clientlink"
-	"trial/internal/service/exits"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/testrun"
+	"trial/sim/linux/clientlink"
+	"trial/sim/linux/exits"
 )
 
 // overtime is the state of a run with a SparedStop. Its methods accept nil, for other runs.

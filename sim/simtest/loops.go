@@ -1,8 +1,8 @@
 package simtest
 
 import (
-	"trial/internal/service/promise"
-	"trial/internal/service/sequence"
+	"trial/sim/service/promise"
+	"trial/sim/service/sequence"
 )
 
 // checkLoops reports whether a loop has failed the run.

@@ -5,13 +5,13 @@ import (
 	"strings"
 
 	"trial/clock"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/testrun"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
 )
 
 // riskCode turns an unsafe setting into its code: acks=1 into acks-1, and min.insync.replicas=1 into min-insync-replicas-1.

@@ -13,10 +13,10 @@ import (
 	"trial/checks"
 	"trial/engine/kafka/weakness"
 	"trial/faults"
-	"trial/internal/service/search"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/driver"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/search"
 )
 
 func lossless(set ...string) Config {

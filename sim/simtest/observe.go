@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/sequence"
 	"trial/internal/xslices"
+	"trial/sim/service/promise"
+	"trial/sim/service/sequence"
 )
 
 // observe returns the run so far, for the check sequence. The caller owns the simulation.

@@ -4,11 +4,11 @@ import (
 	"maps"
 	"time"
 
-	"trial/internal/service/exits"
-	"trial/internal/service/promise"
-	"trial/internal/service/sequence"
 	"trial/internal/xslices"
 	"trial/sim/internal/testrun"
+	"trial/sim/linux/exits"
+	"trial/sim/service/promise"
+	"trial/sim/service/sequence"
 )
 
 // A run can't start another one. So a run with suspect records only notes that it needs a reference (see promise.References). The

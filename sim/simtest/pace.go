@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/service"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/internal/testconfig"
+	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // The run without faults of Live measures the pace. The other runs get it with their input, so replay lines and stored failures

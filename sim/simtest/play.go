@@ -11,13 +11,13 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/phrase"
-	"trial/internal/service"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/bubble"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/testrun"
+	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // newCluster returns the cluster of a run, without its simulation.

@@ -2,8 +2,8 @@ package simtest
 
 import (
 	"trial/client"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/service/promise"
 )
 
 // Record and Records are not aliases, because go doc shows no methods of an alias.

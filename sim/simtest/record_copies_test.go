@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/service/promise"
+	"trial/sim/service/promise"
 )
 
 // consume reads a topic from its start for two seconds.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/internal/service/ledger"
+	"trial/sim/service/ledger"
 )
 
 // recordName is how checkers name a record: by the incarnation of its producer and a number.

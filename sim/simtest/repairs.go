@@ -4,11 +4,11 @@ import (
 	"errors"
 	"time"
 
-	"trial/internal/service/exits"
-	"trial/internal/service/goprogram"
-	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/bubble"
+	"trial/sim/linux/exits"
+	"trial/sim/service/goprogram"
+	"trial/sim/service/rounds"
 )
 
 // noteExits counts the errors with which a service has ended. A panic of a function is not among them, because it fails the test.

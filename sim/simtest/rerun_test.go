@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/service/baseline"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/baseline"
 )
 
 // killedAfterItsCommit commits one record without its output, and is killed a second later. With retries it would have written the

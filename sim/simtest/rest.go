@@ -3,9 +3,9 @@ package simtest
 import (
 	"time"
 
-	"trial/internal/service/promise"
 	"trial/sim/bubble"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/promise"
 )
 
 // hosted is a service of Run or of Live, or a Program.

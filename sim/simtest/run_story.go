@@ -5,10 +5,10 @@ import (
 	"strings"
 
 	"trial/checks/history"
-	"trial/internal/report/explain"
-	"trial/internal/report/recording"
-	"trial/internal/service/ledger"
 	"trial/sim/internal/testrun"
+	"trial/sim/report/explain"
+	"trial/sim/report/recording"
+	"trial/sim/service/ledger"
 )
 
 // The maximum number of event lines in a failure report of Run: for a violated rule, and for a lost record.

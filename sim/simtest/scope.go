@@ -8,12 +8,12 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"trial/internal/process"
 	"trial/internal/traceback"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/coroutine"
 	"trial/sim/internal/memory"
+	"trial/sim/internal/process"
 	"trial/sim/internal/testrun"
 	"trial/sim/internal/usercode"
 	"trial/sim/internal/virtualtime"

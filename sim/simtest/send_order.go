@@ -3,13 +3,13 @@ package simtest
 import (
 	"trial/checks/history"
 	"trial/client"
-	"trial/internal/service/coverage"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
 	"trial/sim/internal/sendorder"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/coverage"
+	"trial/sim/service/promise"
 )
 
 // InSendOrder fails the test if a topic has two records with the same producer, key and partition in another order than

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"trial/client"
-	"trial/internal/service/coverage"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/coverage"
 )
 
 func withoutIdempotence(cfg *client.ProducerConfig) { cfg.EnableIdempotence = false }

@@ -8,11 +8,11 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/program/clientlink"
 	"trial/sim/bubble"
 	"trial/sim/cluster/scripted"
 	"trial/sim/internal/aiming"
 	"trial/sim/internal/virtualtime"
+	"trial/sim/linux/clientlink"
 )
 
 // Service runs your code on simulated clients. Each instance gets its own machine: Service("payments", 3, main) starts

@@ -8,12 +8,12 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/cluster/where"
 	"trial/sim/internal/testrun"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
 )
 
 // situation is the state of a run that has one.

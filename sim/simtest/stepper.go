@@ -9,9 +9,9 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/verdict"
 	"trial/sim/internal/aiming"
 	"trial/sim/internal/virtualtime"
+	"trial/sim/report/verdict"
 )
 
 // stepper is the scheduler of Run. The test function steps the simulation whenever it waits, and the services run between two events.

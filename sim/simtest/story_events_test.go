@@ -11,11 +11,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
-	"trial/internal/report/recording"
-	"trial/internal/service/promise"
-	"trial/internal/testkit/sweep"
 	"trial/internal/xslices"
 	"trial/sim/internal/testrun"
+	"trial/sim/report/recording"
+	"trial/sim/service/promise"
+	"trial/sim/testkit/sweep"
 )
 
 // runEvent is something that happened in a run, by its values.

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/program"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/child"
 	"trial/sim/internal/gotest"
+	"trial/sim/linux"
 )
 
 // engineOfProcesses has no driver in Go, and is never started.
@@ -21,7 +21,7 @@ func (engineOfProcesses) Load() (*plan.Engine, error) { return &plan.Engine{}, n
 
 // go test does not see what other processes read. It caches no result without its log of a test's inputs.
 func TestOnlyATestWithoutOtherProcessesIsCached(t *testing.T) {
-	if why := program.VirtualTime(); why != nil {
+	if why := linux.VirtualTime(); why != nil {
 		t.Skip(why)
 	}
 	const envOther = "OTHER_PROCESS"

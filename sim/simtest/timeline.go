@@ -11,12 +11,12 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/atomicfile"
-	"trial/internal/report/explain"
-	"trial/internal/report/recording"
-	"trial/internal/service/promise"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/testrun"
+	"trial/sim/report/explain"
+	"trial/sim/report/recording"
+	"trial/sim/service/promise"
 )
 
 // recorder records a run for its timeline.

@@ -13,9 +13,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/report/timeline"
 	"trial/sim/internal/driver"
 	"trial/sim/internal/testrun"
+	"trial/sim/report/timeline"
 )
 
 // readPage returns the data of a timeline page.

@@ -3,8 +3,8 @@ package simtest
 import (
 	"slices"
 
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
 )
 
 // SendTombstone is Send for a record with a null value; Send with the value "" sends an empty one. In a topic with

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"trial/checks/history"
+	"trial/checks/wiretap"
 	"trial/client"
-	"trial/internal/wiretap"
 	"trial/internal/xslices"
 	"trial/sim/cluster/scripted"
 )

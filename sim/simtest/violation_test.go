@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/promise"
 )
 
 // violation is what a test expects of a violated guarantee, in values that survive a new wording. Zero fields match anything, but

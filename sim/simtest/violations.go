@@ -6,15 +6,15 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/report/overview"
-	"trial/internal/service/baseline"
-	"trial/internal/service/causes"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
 	"trial/sim/internal/usercode"
+	"trial/sim/service/baseline"
+	"trial/sim/service/causes"
+	"trial/sim/service/overview"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
 )
 
 // violate fails the run with a violated guarantee. place precedes the headline, and code has the lines that explain the program's part.

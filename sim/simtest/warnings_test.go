@@ -7,14 +7,14 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/report"
-	"trial/internal/service/exits"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/internal/driver"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
+	"trial/sim/linux/exits"
+	"trial/sim/report"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
 )
 
 func TestWarningsWithOneCauseShareALine(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/report"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/report"
 )
 
 // Assumption is a statement on which a verdict depends, and which was not simulated or is not in the files.

@@ -9,7 +9,7 @@ import (
 	"trial/engine"
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/testkit/faulttest"
+	"trial/sim/testkit/faulttest"
 	"trial/sim/trialrun"
 )
 

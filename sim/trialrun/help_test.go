@@ -7,8 +7,8 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/testkit/echo"
 	"trial/sim"
+	"trial/sim/testkit/echo"
 	"trial/sim/trialrun"
 )
 

@@ -13,8 +13,8 @@ import (
 	"trial/internal/atomicfile"
 	"trial/internal/escape"
 	"trial/internal/phrase"
-	"trial/internal/report"
 	"trial/sim/internal/gotest"
+	"trial/sim/report"
 	"trial/sim/trialrun"
 	"trial/sim/trialtest/internal/describe"
 )

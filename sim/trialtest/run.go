@@ -10,9 +10,9 @@ import (
 	"trial/internal/escape"
 	"trial/internal/lessgc"
 	"trial/internal/phrase"
-	"trial/internal/verdict"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/seededrand"
+	"trial/sim/report/verdict"
 	"trial/sim/trialrun"
 )
 

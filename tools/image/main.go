@@ -10,7 +10,7 @@
 //   - the same source and Go release give the same digest
 //   - the command connects to a registry only with -push
 //
-// Not here: the translation of variables to configs (internal/kafkaenv).
+// Not here: the translation of variables to configs (host/kafkaenv).
 package main
 
 import (

@@ -4,7 +4,7 @@
 //
 // A mutant drops a statement, a guard or an operand of && or ||, or moves the boundary of a comparison. All mutants of
 // a sample are in one binary, each behind a switch. A seed first runs with all of them off, which shows those that
-// would change a value. Then it runs with these on. At the end the recordings of Apache Kafka (internal/brokers/oracle) are
+// would change a value. Then it runs with these on. At the end the recordings of Apache Kafka (sim/brokers/oracle) are
 // replayed with the mutants that are left. GOMAXPROCS is the number of processes.
 //
 // # Invariants
@@ -46,8 +46,8 @@ type options struct {
 }
 
 const (
-	runner     = "./tools/mutation/runner"                      // the command that gets the mutants
-	recordings = "internal/brokers/oracle/testdata/*.recording" // the files that the runner can replay
+	runner     = "./tools/mutation/runner"                 // the command that gets the mutants
+	recordings = "sim/brokers/oracle/testdata/*.recording" // the files that the runner can replay
 	patience   = 20 * time.Second
 )
 

@@ -3,7 +3,7 @@
 //
 //	go run ./tools/site -o DIR
 //
-// Not here: the page (internal/page) and the session (internal/lessons/play).
+// Not here: the page (sim/page) and the session (sim/lessons/play).
 package main
 
 import (
@@ -18,7 +18,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"trial/internal/page"
+	"trial/sim/page"
 )
 
 //go:embed session.js

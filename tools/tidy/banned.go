@@ -11,8 +11,8 @@ import (
 // Deterministic are the packages whose code runs in simulations. A goroutine, a clock or an
 // unordered map there would make seeds impossible to replay.
 var Deterministic = []string{
-	"clock", "clock/virtual", "engine", "internal/testkit/echo", "engine/kafka/...", "client/...", "net/simnet", "disk/ext4", "disk/simdisk", "faults/...",
-	"checks", "checks/...", "sim", "sim/climate", "sim/inject", "sim/cluster/...", "internal/brokers/observe", "internal/service", "sim/trialrun", "internal/linsearch", "internal/record", "internal/record/codec", "internal/wire", "internal/must", "internal/javahash", "internal/mutant", "cmd/simrun/internal/explore",
+	"clock", "clock/virtual", "engine", "sim/testkit/echo", "engine/kafka/...", "client/...", "net/simnet", "disk/ext4", "disk/simdisk", "faults/...",
+	"checks", "checks/...", "sim", "sim/climate", "sim/inject", "sim/cluster/...", "sim/brokers/internal/observe", "sim/service", "sim/trialrun", "internal/linsearch", "internal/record", "internal/record/codec", "internal/wire", "internal/must", "internal/javahash", "internal/mutant", "cmd/simrun/internal/explore",
 }
 
 // floats are the packages that may use floating-point numbers: their results must be equal to those of
@@ -61,7 +61,7 @@ var allowedImports = []allowedImport{
 
 // suites are the packages that may import testing outside of test files: they have tests for other
 // packages to run.
-var suites = []string{"try", "internal/testkit/...", "tests/...", "tools/storedplans", "tools/release/releasetest", "sim/simtest", "sim/simtest/gen", "sim/internal/property", "sim/internal/testrun", "sim/internal/child", "sim/internal/driver", "sim/testhost", "sim/bubble", "sim/internal/gotest", "sim/trialtest/..."}
+var suites = []string{"try", "sim/testkit/...", "tests/...", "tools/storedplans", "tools/release/releasetest", "sim/simtest", "sim/simtest/gen", "sim/internal/property", "sim/internal/testrun", "sim/internal/child", "sim/internal/driver", "sim/testhost", "sim/bubble", "sim/internal/gotest", "sim/trialtest/..."}
 
 // Banned reports code that would break determinism.
 func (t *Tree) Banned() []string {

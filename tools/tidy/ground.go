@@ -17,7 +17,7 @@ var floors = []struct {
 }
 
 // features are the internal packages that build on the simulator. All others are libraries below it.
-var features = []string{"internal/brokers/...", "internal/lessons/...", "internal/program/...", "internal/report/...", "internal/service/..."}
+var features = []string{"sim/brokers/...", "sim/lessons/...", "sim/linux/...", "sim/report/...", "sim/service/..."}
 
 // forDevelopers are the packages that are no part of the product.
 var forDevelopers = []string{"tools/...", "tests/..."}

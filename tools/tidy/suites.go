@@ -30,9 +30,9 @@ var testBuilds = []testBuild{
 	{"amd64", "mutants", func(pkg string) bool {
 		return !under(pkg, "tests/...", "tools/...") || under(pkg, "tests/detection/mutants", "tests/benchmarks/mutants")
 	}},
-	{"amd64", "detruntime", func(pkg string) bool { return under(pkg, "internal/process", "sim/bubble") }},
+	{"amd64", "detruntime", func(pkg string) bool { return under(pkg, "sim/internal/process", "sim/bubble") }},
 	{"amd64", "portable", func(pkg string) bool { return under(pkg, "disk/osdisk") }},
-	{"arm64", "", func(pkg string) bool { return under(pkg, "internal/program/supervisor") }},
+	{"arm64", "", func(pkg string) bool { return under(pkg, "sim/linux/supervisor") }},
 }
 
 // Suites reports tests that their folder does not select, and unit tests that start the go command.

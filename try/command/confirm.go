@@ -13,11 +13,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"trial/internal/brokers"
 	"trial/internal/cli"
 	"trial/internal/input"
-	simprogram "trial/internal/program"
-	"trial/internal/service/spec"
+	"trial/sim/brokers"
+	simprogram "trial/sim/linux"
+	"trial/sim/service/spec"
 	"trial/try/internal/report"
 	"trial/try/internal/runner"
 )

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/internal/input"
-	"trial/internal/service/spec"
+	"trial/sim/service/spec"
 )
 
 // trialFlags describe the trial of a command, or change that of a file.

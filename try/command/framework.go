@@ -13,8 +13,8 @@ import (
 	"trial/internal/atomicfile"
 	"trial/internal/escape"
 	"trial/internal/input"
-	"trial/internal/verdict"
 	"trial/sim/cluster/plan"
+	"trial/sim/report/verdict"
 	"trial/try/internal/report"
 )
 

@@ -9,10 +9,10 @@ import (
 	"trial/internal/cli"
 	"trial/internal/input"
 	"trial/internal/parallel"
-	"trial/internal/service/baseline"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/service/baseline"
+	"trial/sim/service/spec"
 	"trial/try/internal/report"
 	"trial/try/internal/runner"
 )

@@ -12,7 +12,7 @@ import (
 	"trial/internal/atomicfile"
 	"trial/internal/cli"
 	"trial/internal/input"
-	"trial/internal/service/spec"
+	"trial/sim/service/spec"
 	"trial/try/internal/runner"
 )
 

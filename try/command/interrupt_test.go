@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/service"
-	"trial/internal/service/spec"
-	"trial/internal/testkit/testapp"
-	"trial/internal/testkit/trytest"
+	"trial/sim/service"
+	"trial/sim/service/spec"
+	"trial/sim/testkit/testapp"
+	"trial/sim/testkit/trytest"
 	"trial/try/internal/report"
 	"trial/try/internal/runner"
 )

@@ -11,8 +11,8 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/lessgc"
-	"trial/internal/testkit/testapp"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/testapp"
+	"trial/sim/testkit/trytest"
 )
 
 // TestMain makes the test binary a service, too. Only tests that interrupt a trial at a chosen step run it; tests/e2e/try has the others.

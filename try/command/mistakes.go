@@ -12,9 +12,9 @@ import (
 	"trial/internal/escape"
 	"trial/internal/input"
 	"trial/internal/phrase"
-	"trial/internal/service/baseline"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service/baseline"
+	"trial/sim/service/spec"
 	"trial/try/internal/report"
 	"trial/try/internal/runner"
 )

@@ -3,8 +3,8 @@ package command
 import (
 	"path/filepath"
 
-	"trial/internal/service/baseline"
-	"trial/internal/service/spec"
+	"trial/sim/service/baseline"
+	"trial/sim/service/spec"
 	"trial/try/internal/report"
 )
 

@@ -5,9 +5,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"trial/internal/service/baseline"
-	"trial/internal/service/oci"
-	"trial/internal/service/spec"
+	"trial/sim/service/baseline"
+	"trial/sim/service/oci"
+	"trial/sim/service/spec"
 )
 
 func TestBuildsSeeNothingThatTheCommandWrites(t *testing.T) {

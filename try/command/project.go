@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 
 	"trial/internal/input"
-	"trial/internal/service/project"
-	"trial/internal/service/spec"
+	"trial/sim/service/project"
+	"trial/sim/service/spec"
 	"trial/sim/strimzi"
 )
 

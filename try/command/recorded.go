@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/internal/input"
-	"trial/internal/program/supervisor"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/linux/supervisor"
+	"trial/sim/service/spec"
 	"trial/try/internal/report"
 )
 

@@ -18,9 +18,9 @@ import (
 	"trial/internal/cli"
 	"trial/internal/escape"
 	"trial/internal/input"
-	"trial/internal/service/oci"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service/oci"
+	"trial/sim/service/spec"
 	"trial/try/internal/relaunch"
 	"trial/try/internal/report"
 )

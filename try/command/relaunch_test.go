@@ -12,8 +12,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 
 	"trial/internal/cli"
-	"trial/internal/service/spec"
-	"trial/internal/testkit/trytest"
+	"trial/sim/service/spec"
+	"trial/sim/testkit/trytest"
 )
 
 func TestTryStartsItselfInItsImage(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/input"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
+	"trial/sim/report/verdict"
+	"trial/sim/service/spec"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 )
 
 func TestNoValueOfAFlagIsDroppedSilently(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/input"
-	"trial/internal/service"
+	"trial/sim/service"
 	"trial/try/internal/report"
 )
 

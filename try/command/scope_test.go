@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/service/spec"
-	"trial/internal/testkit/trytest"
+	"trial/sim/service/spec"
+	"trial/sim/testkit/trytest"
 )
 
 func TestNamesOfSituationsMayHaveCommasAndQuotes(t *testing.T) {

@@ -17,8 +17,8 @@ import (
 	"trial/internal/cli"
 	"trial/internal/escape"
 	"trial/internal/input"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
 	"trial/try/internal/report"
 	"trial/try/internal/shard"
 )

@@ -11,9 +11,9 @@ import (
 	"trial/internal/cli"
 	"trial/internal/input"
 	"trial/internal/parallel"
-	simprogram "trial/internal/program"
-	"trial/internal/report/why"
-	"trial/internal/service/promise"
+	simprogram "trial/sim/linux"
+	"trial/sim/report/why"
+	"trial/sim/service/promise"
 	"trial/try/internal/report"
 	"trial/try/internal/runner"
 )

@@ -9,7 +9,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/internal/peer"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // errTimeout means that no active controller responded within the timeout.

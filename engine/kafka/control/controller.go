@@ -13,8 +13,8 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/view"
+	"trial/engine/timers"
 	"trial/internal/must"
-	"trial/internal/timers"
 )
 
 // elrFeature is the feature that enables eligible leader replicas (KIP-966).

@@ -11,7 +11,7 @@ import (
 	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
-	"trial/internal/testkit/sweep"
+	"trial/sim/testkit/sweep"
 )
 
 func TestAFreshClusterHasAControllerWithin100ms(t *testing.T) {

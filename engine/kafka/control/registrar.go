@@ -8,7 +8,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/control/quorum"
-	"trial/internal/timers"
+	"trial/engine/timers"
 	"trial/internal/xkerr"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/internal/testkit/sweep"
+	"trial/sim/testkit/sweep"
 )
 
 func brokerStorm(t *testing.T, seed uint64, opts ...option) *testWorld {

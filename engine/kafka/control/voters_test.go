@@ -13,7 +13,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/view"
-	"trial/internal/testkit/sweep"
+	"trial/sim/testkit/sweep"
 )
 
 // namedVoters is a batch with a voters record.

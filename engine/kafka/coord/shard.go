@@ -12,8 +12,8 @@ import (
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
+	"trial/engine/timers"
 	"trial/internal/record"
-	"trial/internal/timers"
 )
 
 // Shard connects a state machine to its partition for one leader epoch. It loads the log and

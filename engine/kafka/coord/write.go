@@ -10,7 +10,7 @@ import (
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // write is a batch or a marker that was appended and is not committed yet.

@@ -5,7 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // awaitedRequest is the JoinGroup or SyncGroup that a member of the classic protocol owes to a consumer group. As in Kafka, its

@@ -7,7 +7,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/coord"
 	"trial/engine/kafka/view"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // Coordinator coordinates the groups of one partition of __consumer_offsets. It is a

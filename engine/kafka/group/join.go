@@ -10,7 +10,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/coord"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // newMemberJoinTimeout is the timeout of a member that waits in its first JoinGroup

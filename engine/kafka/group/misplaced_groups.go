@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // misplacedGroups are the groups in a wrong partition. The first release of this engine chose

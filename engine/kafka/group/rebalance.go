@@ -7,9 +7,9 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/coord"
+	"trial/engine/timers"
 	"trial/internal/javahash"
 	"trial/internal/must"
-	"trial/internal/timers"
 )
 
 // newClassicGroup returns an empty classic group.

@@ -8,7 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/coord"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // The version of a record's key determines the kind of record in __consumer_offsets

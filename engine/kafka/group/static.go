@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // joinStaticMember handles a static member that sends no member id (KIP-345). It is either new

@@ -5,7 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/group/assign"
-	"trial/internal/timers"
+	"trial/engine/timers"
 	"trial/internal/xslices"
 )
 

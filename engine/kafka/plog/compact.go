@@ -9,8 +9,8 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/internal/clean"
 	"trial/engine/kafka/plog/format"
+	"trial/engine/timers"
 	"trial/internal/record"
-	"trial/internal/timers"
 )
 
 // Compactor is the part of a cleaner that is reused from log to log: the offset map and buffers

@@ -5,8 +5,8 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/engine/timers"
 	"trial/internal/must"
-	"trial/internal/timers"
 )
 
 // Log is the log of one partition on one volume. Its methods may be called only inside an event

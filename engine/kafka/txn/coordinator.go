@@ -10,8 +10,8 @@ import (
 	"trial/engine/kafka/coord"
 	"trial/engine/kafka/view"
 	"trial/engine/kafka/weakness"
+	"trial/engine/timers"
 	"trial/internal/must"
-	"trial/internal/timers"
 )
 
 // Coordinator is the transaction coordinator for one partition of __transaction_state

@@ -8,5 +8,5 @@
 //   - the state of brokers that are paused or have ended is used only if no other broker has it, and is marked as stale
 //   - the size of a response does not depend on the number of topics, partitions, groups or records
 //
-// Not here: HTTP, the guard of the requests and faults (host/serve); the page itself (internal/page).
+// Not here: HTTP, the guard of the requests and faults (host/serve); the page itself (sim/page).
 package monitor

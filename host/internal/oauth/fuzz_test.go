@@ -9,7 +9,7 @@ import (
 
 	"github.com/go-jose/go-jose/v4"
 
-	"trial/internal/testkit/oauthtest"
+	"trial/sim/testkit/oauthtest"
 )
 
 // The keys are the same in all processes of a fuzzer.

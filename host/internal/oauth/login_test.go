@@ -13,7 +13,7 @@ import (
 	"github.com/go-jose/go-jose/v4"
 	"github.com/youmark/pkcs8"
 
-	"trial/internal/testkit/oauthtest"
+	"trial/sim/testkit/oauthtest"
 )
 
 func loggedIn(t *testing.T, o Options) (*Login, error) {

@@ -22,7 +22,7 @@ import (
 
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/sasl"
-	"trial/internal/testkit/oauthtest"
+	"trial/sim/testkit/oauthtest"
 )
 
 func TestMain(m *testing.M) {

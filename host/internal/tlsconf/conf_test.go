@@ -17,7 +17,7 @@ import (
 	"github.com/youmark/pkcs8"
 	"software.sslmate.com/src/go-pkcs12"
 
-	"trial/internal/testkit/tlstest"
+	"trial/sim/testkit/tlstest"
 )
 
 // with returns options with Kafka's defaults and the given configs.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testkit/tlstest"
+	"trial/sim/testkit/tlstest"
 )
 
 // dynamic returns configs with the prefix of the listener.

@@ -15,7 +15,7 @@ import (
 	"github.com/youmark/pkcs8"
 	"software.sslmate.com/src/go-pkcs12"
 
-	"trial/internal/testkit/tlstest"
+	"trial/sim/testkit/tlstest"
 )
 
 func testdata(t testing.TB, name string) []byte {

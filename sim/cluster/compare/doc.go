@@ -22,5 +22,5 @@
 //   - watching a run does not change it
 //   - the differences depend only on the plan and on two values of Observed, so a recorded run will do
 //
-// Not here: responses to single requests (internal/brokers/oracle), and the generation of plans (sim/cluster/scenario).
+// Not here: responses to single requests (sim/brokers/oracle), and the generation of plans (sim/cluster/scenario).
 package compare

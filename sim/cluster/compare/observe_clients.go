@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	events "trial/checks/history"
+	"trial/checks/wiretap"
 	"trial/engine"
-	"trial/internal/wiretap"
 	"trial/internal/xkerr"
 	"trial/internal/xslices"
 	"trial/sim"

@@ -13,7 +13,7 @@ import (
 )
 
 // Engine is a broker other than Trial's own, such as a release of Apache Kafka. The text of a plan has only its name.
-// Package internal/brokers fills in the rest. An Engine never changes, so plans share it.
+// Package sim/brokers fills in the rest. An Engine never changes, so plans share it.
 type Engine struct {
 	Name string // as in: kafka:3.9.0,zookeeper=3
 	// Described means that the engine comes from a user's description, or is a GoEngine. It is false for Apache Kafka and ZooKeeper.
@@ -101,7 +101,7 @@ func (p *Plan) TopicConfigs(t *Topic) []Setting {
 
 // SessionTimeout returns the time after which the cluster gives up on a silent broker.
 func (p *Plan) SessionTimeout() clock.Duration {
-	if p.Engine.IsEnsemble() { // the defaults are those of internal/brokers/kafka.yaml
+	if p.Engine.IsEnsemble() { // the defaults are those of sim/brokers/kafka.yaml
 		return clock.Ms(p.SettingOr("tickTime", 500) * p.SettingOr("syncLimit", 8))
 	}
 	return clock.Ms(p.SettingOr(BrokerSession, 9000))

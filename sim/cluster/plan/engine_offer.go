@@ -11,7 +11,7 @@ import (
 	"trial/internal/xslices"
 )
 
-// Offer is what a described Engine has shown in its first run (internal/brokers/firstrun).
+// Offer is what a described Engine has shown in its first run (sim/brokers/firstrun).
 type Offer struct {
 	// Versions and Oldest are the ends of the range of versions of each request. A version that has failed is not in it.
 	Versions, Oldest ask.Versions

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"trial/client/workload"
+	"trial/engine/timers"
 	"trial/faults"
-	"trial/internal/timers"
 )
 
 // TimerClassNames returns the names of the classes of timers that a fault can delay.

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/testkit/sweep"
 )
 
 // A required refusal is checked only if such a request arrives. With -v the test prints the counts.

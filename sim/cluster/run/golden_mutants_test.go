@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"trial/internal/mutant"
-	"trial/internal/testkit/golden"
+	"trial/sim/testkit/golden"
 )
 
 // proofs are the script tests with a mutant that violates the tested rule.

@@ -9,9 +9,9 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/testkit/golden"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scripted"
+	"trial/sim/testkit/golden"
 )
 
 // play executes a script test. It has a Stage, the clients of the script, and the output lines.

@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/internal/testkit/golden"
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
+	"trial/sim/testkit/golden"
+	"trial/sim/testkit/sweep"
 )
 
 const stories = "testdata/golden"

@@ -65,7 +65,7 @@ func (l *Live) AddGuest(g world.Guest) (int, error) {
 	return n, nil
 }
 
-// NetworkOf gives the simulator of a run to internal/program/clientlink.
+// NetworkOf gives the simulator of a run to sim/linux/clientlink.
 func NetworkOf(s *Stage) *sim.World { return s.run.World }
 
 // StartGuest starts a guest that is not running.

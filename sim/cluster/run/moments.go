@@ -3,8 +3,8 @@ package run
 import (
 	"slices"
 
+	"trial/checks/wiretap"
 	"trial/faults"
-	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
 

@@ -6,9 +6,9 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
+	"trial/sim/testkit/sweep"
 )
 
 // extremeRows are legal values that take much longer than the defaults, or no time.

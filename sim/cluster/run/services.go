@@ -6,7 +6,7 @@ import (
 	"trial/sim/cluster/world"
 )
 
-// machines is implemented by world.Brokers whose nodes are machines of package internal/program.
+// machines is implemented by world.Brokers whose nodes are machines of package sim/linux.
 type machines interface {
 	// Open makes the machines, before any node runs, and waits for the services. After an error there is nothing to close.
 	Open(*Live) error
@@ -15,7 +15,7 @@ type machines interface {
 	Recovering() bool
 }
 
-// ClusterOf gives the cluster of a run to internal/program.
+// ClusterOf gives the cluster of a run to sim/linux.
 func ClusterOf(s *Stage) *world.Cluster { return s.run.Cluster }
 
 // StartEngine opens the machines of another engine for a cluster without a run. After a failure the cluster has a violation.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
+	"trial/sim/testkit/sweep"
 )
 
 func setupPlan(seed uint64, lines string) string {

@@ -5,9 +5,9 @@ import (
 
 	"trial/checks"
 	"trial/checks/all"
+	"trial/checks/wiretap"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/wiretap"
 	"trial/sim"
 	"trial/sim/cluster/world"
 )

@@ -8,10 +8,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
+	"trial/checks/wiretap"
 	"trial/client/workload"
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/wiretap"
 	"trial/sim/cluster/world"
 )
 

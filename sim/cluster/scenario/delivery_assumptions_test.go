@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/internal/testkit/sweep"
+	"trial/sim/testkit/sweep"
 )
 
 func TestDeliveryPlansAreAsAssumed(t *testing.T) {

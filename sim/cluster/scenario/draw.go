@@ -14,9 +14,9 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/faults"
 	"trial/internal/mutant"
-	"trial/internal/service"
 	"trial/sim/climate"
 	"trial/sim/cluster/plan"
+	"trial/sim/service"
 )
 
 // holdNames returns the request classes for hold faults: those that are sent all the time. With transaction.version=1 only requests

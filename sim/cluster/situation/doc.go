@@ -11,5 +11,5 @@
 //   - no fault begins before WarmUp, so all plans for one cluster can start from one copy
 //   - a situation counts only if all its faults have begun within its time
 //
-// Not here: the cluster and its clients (scenario), runs and branches (internal/brokers), situations of services (internal/service).
+// Not here: the cluster and its clients (scenario), runs and branches (sim/brokers), situations of services (sim/service).
 package situation

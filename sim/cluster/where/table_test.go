@@ -40,7 +40,7 @@ func declaredWords(t *testing.T, dir string) (list []string) {
 }
 
 func TestEachFaultEventAndMomentHasOneRow(t *testing.T) {
-	left := slices.Concat(declaredWords(t, "../../../faults"), declaredWords(t, "../../../internal/service"), declaredWords(t, "."))
+	left := slices.Concat(declaredWords(t, "../../../faults"), declaredWords(t, "../../../sim/service"), declaredWords(t, "."))
 	left = slices.DeleteFunc(left, func(x string) bool { return x == `Action "anyfile"` || x == `Action "anytimer"` }) // only weights of a mix
 	for _, d := range catalog.All() {
 		word := fmt.Sprintf("Action %q", d.Name)

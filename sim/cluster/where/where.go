@@ -5,7 +5,7 @@
 //
 //   - each event, moment, trigger and change has one row, with a decision for each place
 //
-// Not here: whether a target, a class of messages or a load exists in one run (sim/cluster/run, internal/service/spec), and what a certain
+// Not here: whether a target, a class of messages or a load exists in one run (sim/cluster/run, sim/service/spec), and what a certain
 // engine has (sim/cluster/plan).
 package where
 

@@ -4,8 +4,8 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/timers"
 	"trial/faults"
-	"trial/internal/timers"
 	"trial/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"trial/engine"
-	"trial/internal/timers"
+	"trial/engine/timers"
 	"trial/sim"
 )
 

@@ -2,8 +2,8 @@ package world
 
 import (
 	"trial/clock"
+	"trial/engine/timers"
 	"trial/faults"
-	"trial/internal/timers"
 	"trial/internal/xslices"
 	"trial/sim/inject"
 )

@@ -4,7 +4,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/service"
+	"trial/sim/service"
 )
 
 // State that an instance keeps for a partition goes stale when another one works on it. Random faults seldom show that, because the

@@ -4,14 +4,14 @@ import (
 	"slices"
 	"time"
 
+	"trial/checks/wiretap"
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/service"
-	"trial/internal/wiretap"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/testconfig"
+	"trial/sim/service"
 )
 
 // Run is a run that has recorded its steps, and has ended.

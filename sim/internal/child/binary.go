@@ -14,11 +14,11 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/detruntime"
 	"trial/internal/escape"
-	"trial/internal/process"
 	"trial/internal/testcache"
+	"trial/sim/detruntime"
 	"trial/sim/internal/gotest"
+	"trial/sim/internal/process"
 	"trial/sim/internal/testrun"
 )
 

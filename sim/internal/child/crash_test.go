@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/process"
+	"trial/sim/internal/process"
 	"trial/sim/internal/testrun"
 )
 

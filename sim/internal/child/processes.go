@@ -20,12 +20,12 @@ import (
 	"time"
 
 	"trial/internal/atomicfile"
-	"trial/internal/detruntime"
-	"trial/internal/service/goprogram"
 	"trial/internal/xslices"
+	"trial/sim/detruntime"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/memory"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/goprogram"
 )
 
 // firstEnv is the environment before TestMain and the test could change it. A process for a run starts with it, in gotest.FirstDir,

@@ -15,14 +15,14 @@ import (
 	"time"
 
 	_ "trial/internal/lessgc" // it prepares the heap of a run
-	"trial/internal/service/goprogram"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/goprogram"
 )
 
 // envRun names the folder of one run. Only the processes that Live starts have it. The patched runtime
-// knows the name, too (internal/detruntime/_src/runtime/det_machine.go).
+// knows the name, too (sim/detruntime/_src/runtime/det_machine.go).
 const envRun = "SIM_RUN_DIR"
 
 // The files of a run. The parent writes the first two.

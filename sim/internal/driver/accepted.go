@@ -7,13 +7,13 @@ import (
 	"testing"
 
 	"trial/internal/escape"
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/cluster/scenario"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/search"
 )
 
 // mistakes returns the entries for the test in the folder of its package.

@@ -5,11 +5,11 @@ import (
 
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/service"
-	"trial/internal/service/search"
 	"trial/sim/internal/aiming"
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/testrun"
+	"trial/sim/service"
+	"trial/sim/service/search"
 )
 
 // aimer chooses the repeats of one test. It gets the runs in their order, so the number of jobs doesn't change its choices.

@@ -10,10 +10,6 @@ import (
 	"time"
 
 	"trial/internal/escape"
-	"trial/internal/report"
-	reports "trial/internal/report/failure"
-	"trial/internal/service/baseline"
-	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -21,6 +17,10 @@ import (
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/testrun"
+	"trial/sim/report"
+	"trial/sim/service/baseline"
+	reports "trial/sim/service/failure"
+	"trial/sim/service/search"
 )
 
 // CheckEngine is simtest.CheckEngine.

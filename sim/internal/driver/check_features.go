@@ -5,11 +5,11 @@ import (
 	"testing"
 
 	"trial/internal/escape"
-	"trial/internal/report"
-	reports "trial/internal/report/failure"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testconfig"
+	"trial/sim/report"
+	reports "trial/sim/service/failure"
 )
 
 // reportFeatures fails CheckEngine for each broken feature of the engine. It reports whether one is the wanted failure.

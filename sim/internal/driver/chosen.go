@@ -5,10 +5,10 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/service"
-	"trial/internal/service/search"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/testrun"
+	"trial/sim/service"
+	"trial/sim/service/search"
 )
 
 // rapid and the fuzzer only choose seeds, and add faults to them. Their runs are searched, shrunk and saved like those of Run.

@@ -7,15 +7,15 @@ import (
 	"testing"
 
 	"trial/internal/escape"
-	"trial/internal/report"
-	"trial/internal/service/coverage"
 	"trial/internal/testcache"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/testrun"
+	"trial/sim/report"
+	"trial/sim/report/verdict"
+	"trial/sim/service/coverage"
 )
 
 // Conclude gives a test its verdict, however its runs were chosen and executed.

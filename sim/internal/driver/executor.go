@@ -14,17 +14,17 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/coverage"
-	"trial/internal/service/exits"
-	"trial/internal/service/search"
 	"trial/internal/testcache"
 	"trial/internal/xslices"
 	"trial/sim/internal/child"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/testrun"
+	"trial/sim/linux/exits"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/coverage"
+	"trial/sim/service/search"
 )
 
 // Executor makes the runs of Run or of Live for one search, and reports each as a subtest.

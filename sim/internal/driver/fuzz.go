@@ -13,11 +13,11 @@ import (
 	"trial/faults"
 	"trial/internal/escape"
 	"trial/internal/lessgc"
-	"trial/internal/service"
-	"trial/internal/service/coverage"
 	"trial/sim/internal/child"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
+	"trial/sim/service"
+	"trial/sim/service/coverage"
 )
 
 // Fuzz is simtest.Fuzz.

@@ -8,10 +8,10 @@ import (
 	"testing"
 
 	"trial/internal/escape"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/testrun"
+	"trial/sim/report/verdict"
 )
 
 // ignoredInput collects what the user wrote, but the runs of a test didn't honour: settings that aren't simulated, and

@@ -7,12 +7,12 @@ import (
 	"testing"
 
 	"trial/internal/escape"
-	"trial/internal/service"
-	"trial/internal/service/search"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/testrun"
+	"trial/sim/service"
+	"trial/sim/service/search"
 )
 
 // Input is the input of a subtest: the plan of a seed, or a plan file.

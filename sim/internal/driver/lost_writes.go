@@ -1,11 +1,11 @@
 package driver
 
 import (
-	"trial/internal/service/coverage"
-	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/coverage"
+	"trial/sim/service/search"
 )
 
 // tryLostWrites follows the seeds of a test without Config.Situations. Random faults seldom show what acks=1 loses.

@@ -7,13 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/service/baseline"
-	"trial/internal/service/coverage"
-	"trial/internal/service/search"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/child"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testconfig"
+	"trial/sim/service/baseline"
+	"trial/sim/service/coverage"
+	"trial/sim/service/search"
 )
 
 // RunAll runs what the config and the environment select, and gives the test its verdict.

@@ -13,12 +13,12 @@ import (
 
 	"trial/internal/escape"
 	"trial/internal/lessgc"
-	"trial/internal/service/coverage"
-	"trial/internal/service/search"
 	"trial/sim/internal/child"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/property"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/coverage"
+	"trial/sim/service/search"
 )
 
 // properties has the totals of each test that uses rapid. All its cases share them.

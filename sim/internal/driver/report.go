@@ -13,15 +13,15 @@ import (
 
 	"trial/internal/atomicfile"
 	"trial/internal/phrase"
-	"trial/internal/report"
-	"trial/internal/report/overview"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/child"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
+	"trial/sim/report"
+	"trial/sim/service/overview"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
 )
 
 // rerunForReport returns the run that a report shows: again, or else a traced run of the input. was is the failure before shrinking;

@@ -3,8 +3,8 @@ package driver
 import (
 	"slices"
 
-	"trial/internal/service/ledger"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/ledger"
 )
 
 // Explained settles the cause of a failure that a kill has hidden; see promise.Rerun. It runs the attempt without that kill, and then

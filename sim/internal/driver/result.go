@@ -4,15 +4,15 @@ import (
 	"cmp"
 	"fmt"
 
-	"trial/internal/report"
-	"trial/internal/report/overview"
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/coverage"
-	"trial/internal/service/search"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/report"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/coverage"
+	"trial/sim/service/overview"
+	"trial/sim/service/search"
 )
 
 // result returns what the test has shown so far. Only the HTML report is verbose.

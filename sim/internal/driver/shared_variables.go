@@ -6,12 +6,12 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/service/baseline"
-	"trial/internal/service/exits"
 	"trial/sim/internal/memory"
 	"trial/sim/internal/sharedmem"
 	"trial/sim/internal/testrun"
 	"trial/sim/internal/usercode"
+	"trial/sim/linux/exits"
+	"trial/sim/service/baseline"
 )
 
 // A real process begins with fresh package variables. So a panic or a standstill says nothing about the service if it disappears in a

@@ -7,14 +7,14 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/service"
-	"trial/internal/service/rounds"
-	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/testrun"
+	"trial/sim/service"
+	"trial/sim/service/rounds"
+	"trial/sim/service/search"
 )
 
 // Shrinking says how a reported attempt was shrunk.

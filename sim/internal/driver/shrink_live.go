@@ -8,8 +8,8 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/service/promise"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/promise"
 )
 
 // choice is a fault of the plan, or one of the function.

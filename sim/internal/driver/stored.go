@@ -11,15 +11,15 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/escape"
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/testrun"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
 )
 
 // storedInputs returns the failures that earlier runs have stored.

@@ -8,15 +8,15 @@ import (
 	"testing"
 
 	"trial/internal/escape"
-	"trial/internal/report"
-	"trial/internal/report/overview"
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/exits"
-	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
+	"trial/sim/linux/exits"
+	"trial/sim/report"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/overview"
+	"trial/sim/service/search"
 )
 
 // drive calls the search as a coroutine, and makes its subtests and its reports outside it. So only helpers lie between a report and

@@ -7,11 +7,11 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/internal/memory"
 	"trial/sim/internal/sharedmem"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/promise"
 )
 
 // A kill erases neither package variables nor the objects that the function of a service has captured. The windows of a run show the

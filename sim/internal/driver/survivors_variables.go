@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/internal/sharedmem"
 	"trial/sim/internal/testrun"
 	"trial/sim/internal/usercode"
+	"trial/sim/service/promise"
 )
 
 // A package variable can hold any state, such as the ids that a service has seen, or a running total. So a control run of a pass resets

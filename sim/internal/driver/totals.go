@@ -6,15 +6,15 @@ import (
 	"sync"
 	"testing"
 
-	"trial/internal/report"
-	"trial/internal/report/overview"
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/coverage"
-	"trial/internal/service/exits"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/internal/testrun"
+	"trial/sim/linux/exits"
+	"trial/sim/report"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/coverage"
+	"trial/sim/service/overview"
 )
 
 // Totals is what the runs of one test have shown so far.

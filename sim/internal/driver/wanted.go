@@ -3,10 +3,10 @@ package driver
 import (
 	"testing"
 
-	"trial/internal/report/overview"
-	"trial/internal/service/search"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
+	"trial/sim/service/overview"
+	"trial/sim/service/search"
 )
 
 // tellWanted ends the test with the failure that it expects. If random faults have caused that, it is shrunk and stored, so that

@@ -9,14 +9,14 @@ import (
 	"testing"
 
 	"trial/internal/escape"
-	"trial/internal/report"
-	"trial/internal/report/overview"
-	"trial/internal/service"
-	"trial/internal/service/exits"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/internal/testrun"
+	"trial/sim/linux/exits"
+	"trial/sim/report"
+	"trial/sim/service"
+	"trial/sim/service/overview"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
 )
 
 // warningOfFailure returns the warning for a failed run of a scenario that a correct service need not survive.

@@ -4,14 +4,14 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/report"
-	"trial/internal/service/baseline"
-	"trial/internal/service/identity"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/testrun"
+	"trial/sim/report"
+	"trial/sim/service/baseline"
+	"trial/sim/service/identity"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
 )
 
 // A check that fails inside the range of one of Kafka's weaknesses names it (see promise.Weakness). If only random faults have reached

@@ -5,10 +5,10 @@ import (
 	"strconv"
 	"sync"
 
+	"trial/checks/wiretap"
 	"trial/faults"
-	"trial/internal/service/promise"
-	"trial/internal/wiretap"
 	"trial/sim/cluster/run"
+	"trial/sim/service/promise"
 )
 
 // DB has the keys of a run.

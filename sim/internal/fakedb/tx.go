@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/wiretap"
+	"trial/checks/wiretap"
 	"trial/internal/xslices"
+	"trial/sim/service/promise"
 )
 
 // Tx is an open transaction.

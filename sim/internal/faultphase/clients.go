@@ -6,10 +6,10 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/service"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/testconfig"
+	"trial/sim/service"
 )
 
 // Clients are the faults of "service K" in a plan of Run. Their times count from the start of the first service, and they

@@ -7,11 +7,11 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/service"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // faultPhases repeats a seed's random faults for work that their first phase missed: work that begins late, comes in bursts or

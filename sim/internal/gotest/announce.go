@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"trial/internal/escape"
-	"trial/internal/report"
+	"trial/sim/report"
 )
 
 // Announce prints the first line of a report and its replay command before the failure is shrunk. It writes to standard error,

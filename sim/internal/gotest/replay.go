@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/detruntime"
 	"trial/internal/escape"
+	"trial/sim/detruntime"
 )
 
 // Command returns the command that runs one test of this binary with some environment variables, which may be "".

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unsafe"
 
-	"trial/internal/process"
+	"trial/sim/internal/process"
 )
 
 // Origin says whose code a function or a variable is.

@@ -4,7 +4,7 @@ package memory
 
 import "unsafe"
 
-// internal/detruntime/_src/runtime/det_memory.go describes these functions.
+// sim/detruntime/_src/runtime/det_memory.go describes these functions.
 
 //go:linkname objectAt runtime.detObject
 func objectAt(p unsafe.Pointer) (object []byte, stack []uintptr, ofProcess bool)

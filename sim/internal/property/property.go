@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"trial/faults"
-	"trial/internal/service"
+	"trial/sim/service"
 )
 
 // Case is one call of gen.Run.

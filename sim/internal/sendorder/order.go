@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"trial/checks/history"
-	"trial/internal/service/promise"
+	"trial/checks/wiretap"
 	"trial/internal/wire"
-	"trial/internal/wiretap"
 	"trial/sim/cluster/scripted"
+	"trial/sim/service/promise"
 )
 
 // Send is a record with a key that a producer has sent.

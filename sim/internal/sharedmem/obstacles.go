@@ -4,7 +4,7 @@ import (
 	"reflect"
 	_ "unsafe" // for go:linkname
 
-	"trial/internal/process"
+	"trial/sim/internal/process"
 )
 
 // kafkaGoTransport is nil in a test without that library.

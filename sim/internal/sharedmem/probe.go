@@ -8,10 +8,10 @@ import (
 	"time"
 	"unsafe"
 
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/internal/memory"
 	"trial/sim/internal/usercode"
+	"trial/sim/service/promise"
 )
 
 // Order makes a run examine the memory that its processes share. Such a run only explains another one.

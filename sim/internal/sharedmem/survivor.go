@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/service/ledger"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/internal/memory"
+	"trial/sim/service/ledger"
+	"trial/sim/service/promise"
 )
 
 // Survivor is a record that has got its effect after the end of the process that consumed it, without a redelivery.

@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"trial/internal/service"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/service"
 )
 
 // Config is a simtest.Config, whose fields it documents, together with what follows from the call that got it.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/brokers/inprocess"
+	"trial/sim/brokers/inprocess"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/service"
 	"trial/sim/cluster/plan"
+	"trial/sim/service"
 )
 
 // Faults is a simtest.Faults. Its other values are service.AllFaults and the kinds for which SparesBrokers holds.

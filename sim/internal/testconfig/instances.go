@@ -7,9 +7,9 @@ import (
 	"strconv"
 
 	"trial/faults"
-	"trial/internal/service"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/service"
 )
 
 // Retarget returns a schedule with other targets.

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/service"
-	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/service"
+	"trial/sim/service/rounds"
 )
 
 // PlanOf generates the plan of a seed.

@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/promise"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/sharedmem"
 	"trial/sim/internal/testconfig"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/promise"
 )
 
 // Attempt is the input of one run, except the function. A plan file or a value of SIM_SHRUNK has all but its options.

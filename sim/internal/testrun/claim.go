@@ -3,8 +3,8 @@ package testrun
 import (
 	"slices"
 
-	"trial/internal/service/coverage"
 	"trial/internal/xslices"
+	"trial/sim/service/coverage"
 )
 
 // Claim is a part of a test that should check or do something, with what it has done in one run.

@@ -4,10 +4,10 @@ import (
 	"strings"
 
 	"trial/clock"
-	"trial/internal/report/overview"
-	"trial/internal/service/baseline"
-	"trial/internal/service/identity"
-	"trial/internal/service/promise"
+	"trial/sim/service/baseline"
+	"trial/sim/service/identity"
+	"trial/sim/service/overview"
+	"trial/sim/service/promise"
 )
 
 // Failure is one failed check. Shrinking looks for a failure with the same key.

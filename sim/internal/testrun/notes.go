@@ -5,10 +5,10 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/service/goprogram"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
+	"trial/sim/service/goprogram"
+	"trial/sim/service/promise"
 )
 
 // Note is one entry of what happens in a run: a call, a fault, a line, a failure. A run in a process of

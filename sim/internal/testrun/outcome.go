@@ -8,15 +8,6 @@ import (
 
 	"trial/engine/kafka/weakness"
 	"trial/faults"
-	"trial/internal/report"
-	"trial/internal/report/explain"
-	"trial/internal/report/overview"
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/exits"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/aiming"
@@ -24,6 +15,15 @@ import (
 	"trial/sim/internal/sharedmem"
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/usercode"
+	"trial/sim/linux/exits"
+	"trial/sim/report"
+	"trial/sim/report/explain"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/overview"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
 )
 
 // Outcome is the result of one run.

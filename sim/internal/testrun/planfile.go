@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/service"
 	"trial/internal/textfile"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testconfig"
+	"trial/sim/service"
 )
 
 // The first words of the lines of a plan file that are not part of the plan. They come before

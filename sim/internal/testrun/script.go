@@ -5,11 +5,11 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/report/explain"
-	"trial/internal/service/goprogram"
-	"trial/internal/service/promise"
-	"trial/internal/service/text"
 	"trial/sim/internal/testconfig"
+	"trial/sim/report/explain"
+	"trial/sim/service/goprogram"
+	"trial/sim/service/promise"
+	"trial/sim/service/text"
 )
 
 // script records the calls of the test function.

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"trial/faults"
-	"trial/internal/service"
 	"trial/internal/xslices"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testconfig"
+	"trial/sim/service"
 )
 
 // Shrunk returns the value of SIM_SHRUNK for an attempt: its choices and its faults as in a plan file, separated by semicolons.

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
-	"trial/internal/service"
 	"trial/internal/xslices"
+	"trial/sim/service"
 )
 
 // FaultKind is what a pass tells of a fault.

@@ -12,13 +12,13 @@ import (
 	"trial/clock"
 	"trial/internal/escape"
 	"trial/internal/phrase"
-	"trial/internal/report"
-	"trial/internal/report/explain"
-	"trial/internal/service/promise"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/report"
+	"trial/sim/report/explain"
+	"trial/sim/report/verdict"
+	"trial/sim/service/promise"
 )
 
 // EngineLimits returns the lines that say what a run on another engine does not show.

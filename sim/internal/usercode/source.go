@@ -11,9 +11,9 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/internal/service/baseline"
 	"trial/internal/xslices"
 	"trial/sim/internal/gotest"
+	"trial/sim/service/baseline"
 )
 
 var Position = regexp.MustCompile(`[^\s/]+\.go:\d+`)

@@ -15,13 +15,13 @@ import (
 	"time"
 	"unsafe"
 
-	"trial/internal/process"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim"
 	"trial/sim/internal/memory"
+	"trial/sim/internal/process"
 	"trial/sim/internal/testrun"
 	"trial/sim/internal/usercode"
+	"trial/sim/report/verdict"
 )
 
 var (

@@ -8,9 +8,9 @@ import (
 	"trial/checks/history"
 	"trial/client/workload"
 	"trial/faults"
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/testkit/sweep"
 )
 
 func TestPlansHaveGroupsTransactionsAndFaultsOfClients(t *testing.T) {

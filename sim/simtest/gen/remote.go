@@ -16,8 +16,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"trial/internal/process"
 	"trial/sim/internal/gotest"
+	"trial/sim/internal/process"
 	"trial/sim/internal/property"
 )
 

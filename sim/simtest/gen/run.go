@@ -10,9 +10,9 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/faults"
-	"trial/internal/service"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/property"
+	"trial/sim/service"
 	"trial/sim/simtest"
 )
 

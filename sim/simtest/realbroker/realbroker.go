@@ -12,16 +12,16 @@
 //
 //   - only the test selects the engine, so a plan file never starts a program
 //
-// Not here: engines written in Go (simtest.GoEngine), process management (internal/brokers).
+// Not here: engines written in Go (simtest.GoEngine), process management (sim/brokers).
 package realbroker
 
 import (
 	"os"
 	"sync"
 
-	"trial/internal/brokers"
-	"trial/internal/brokers/enginefile"
+	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
+	"trial/sim/service/enginefile"
 )
 
 // Engine is a value for simtest.Config.Engine. It takes the same values and options as simrun's --engine flag:

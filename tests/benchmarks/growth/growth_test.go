@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"testing"
 
-	"trial/internal/testkit/testapp"
+	"trial/sim/testkit/testapp"
 	"trial/tests/internal/suite"
 	"trial/tests/internal/usertest"
 )

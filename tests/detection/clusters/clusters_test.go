@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/example"
 	"trial/tests/internal/suite"
 )

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"trial/host/serve"
-	"trial/internal/testkit/fleet"
-	"trial/internal/testkit/sweep"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/fleet"
+	"trial/sim/testkit/sweep"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/simruntest"
 	"trial/tests/internal/suite"

@@ -7,8 +7,8 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/mutant"
-	"trial/internal/testkit/pagetest"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/pagetest"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/simruntest"
 	"trial/tests/internal/suite"

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"testing"
 
-	"trial/internal/testkit/fleet"
+	"trial/sim/testkit/fleet"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/suite"
 )

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/service/baseline"
 	"trial/internal/xslices"
+	"trial/sim/service/baseline"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/suite"
 	"trial/tests/internal/usertest"

@@ -11,12 +11,12 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/detruntime"
 	"trial/internal/escape"
-	"trial/internal/report/overview"
-	"trial/internal/service/identity"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/detruntime"
+	"trial/sim/service/identity"
+	"trial/sim/service/overview"
+	"trial/sim/service/promise"
 	"trial/tests/internal/suite"
 	"trial/tests/internal/usertest"
 )

@@ -9,8 +9,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/report/overview"
 	"trial/internal/xslices"
+	"trial/sim/service/overview"
 	"trial/sim/simtest"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/sketches"

@@ -15,8 +15,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/service/promise"
-	"trial/internal/testkit/sweep"
+	"trial/sim/service/promise"
+	"trial/sim/testkit/sweep"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/suite"
 	"trial/tests/internal/usertest"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/report/overview"
 	"trial/internal/xslices"
+	"trial/sim/service/overview"
 	"trial/sim/simtest"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/sketches"

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/report/overview"
-	"trial/internal/service/exits"
-	"trial/internal/service/promise"
+	"trial/sim/linux/exits"
+	"trial/sim/service/overview"
+	"trial/sim/service/promise"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/usertest"
 )

@@ -5,7 +5,7 @@ package security
 import (
 	"testing"
 
-	"trial/internal/testkit/sweep"
+	"trial/sim/testkit/sweep"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/secure"
 )

@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"trial/internal/testkit/testapp"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/testapp"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/trials"
 	"trial/try/command"

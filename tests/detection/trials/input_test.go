@@ -3,7 +3,7 @@ package trials_test
 import (
 	"testing"
 
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/trials"
 )

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/trials"
 )

@@ -18,14 +18,14 @@ func TestSimtestImportsLittle(t *testing.T) {
 	modules := []string{"trial", "github.com/anishathalye/porcupine", "github.com/klauspost/compress", "github.com/pierrec/lz4/v4",
 		"github.com/twmb/franz-go", "github.com/twmb/franz-go/pkg/kmsg", "github.com/xdg-go/scram", "github.com/xdg-go/stringprep",
 		"al.essio.dev/pkg/shellescape", "github.com/gofrs/flock", "go.yaml.in/yaml/v3", "golang.org/x/net", "golang.org/x/sys", "golang.org/x/text"}
-	costly := []string{"go/ast", "go/types", "net/http", "text/template", "github.com/twmb/franz-go/pkg/kgo", "trial/internal/service/spec"}
+	costly := []string{"go/ast", "go/types", "net/http", "text/template", "github.com/twmb/franz-go/pkg/kgo", "trial/sim/service/spec"}
 
 	list := exec.Command("go", "list", "-deps", "-tags=", "-f", "{{.ImportPath}} {{with .Module}}{{.Path}}{{end}}", "trial/sim/simtest")
 	own := 0
 	for line := range strings.Lines(suite.Must(t, list)) {
 		pkg, module, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if slices.Contains(costly, pkg) || module != "" && !slices.Contains(modules, module) {
-			t.Errorf("simtest depends on %s; put it behind an interface, as program.HTTPCodec does", pkg)
+			t.Errorf("simtest depends on %s; put it behind an interface, as linux.HTTPCodec does", pkg)
 		}
 		if module == "trial" {
 			own++

@@ -1,2 +1,2 @@
-// Package described runs engines whose descriptions have services and images (internal/brokers/enginefile). The test binary is their broker.
+// Package described runs engines whose descriptions have services and images (sim/service/enginefile). The test binary is their broker.
 package described

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/internal/brokers"
+	"trial/sim/brokers"
 	"trial/sim/cluster/run"
 	"trial/tests/internal/example"
 	"trial/tests/internal/leasebroker"

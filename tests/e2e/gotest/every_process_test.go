@@ -14,11 +14,11 @@ import (
 
 var runLine = regexp.MustCompile(`(?m)^run: .*$`)
 
-// This test builds the tests of internal/process with the patched runtime and runs them. One of them kills a
+// This test builds the tests of sim/internal/process with the patched runtime and runs them. One of them kills a
 // worker again and again. It must do the same in every process, whatever disturbs the scheduler. SIM_RUNS
 // sets the number of processes and gives them random settings.
 func TestEveryProcessDoesTheSame(t *testing.T) {
-	binary := usertest.Deterministic(t, "internal/process")
+	binary := usertest.Deterministic(t, "sim/internal/process")
 	first := map[string]string{}
 	for i, s := range allSettings(t) {
 		test := "^TestOneSeedIsOneRun$"

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/detruntime"
+	"trial/sim/detruntime"
 	"trial/tests/internal/usertest"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/service/baseline"
+	"trial/sim/service/baseline"
 	"trial/tests/internal/usertest"
 )
 

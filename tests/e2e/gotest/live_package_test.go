@@ -4,7 +4,7 @@ import (
 	"runtime"
 	"testing"
 
-	"trial/internal/service/exits"
+	"trial/sim/linux/exits"
 	"trial/tests/internal/usertest"
 )
 

@@ -13,12 +13,12 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/report/overview"
-	"trial/internal/service/exits"
-	"trial/internal/service/promise"
-	"trial/internal/testkit/pagetest"
 	"trial/internal/xslices"
+	"trial/sim/linux/exits"
+	"trial/sim/service/overview"
+	"trial/sim/service/promise"
 	"trial/sim/simtest"
+	"trial/sim/testkit/pagetest"
 )
 
 // awaitFirstBroker is the mistake of a service that needs one certain broker.

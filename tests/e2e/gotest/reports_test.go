@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testkit/golden"
+	"trial/sim/testkit/golden"
 	"trial/tests/internal/usertest"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/report/overview"
+	"trial/sim/service/overview"
 	"trial/sim/simtest"
 	"trial/tests/internal/sketches"
 	"trial/tests/internal/usertest"

@@ -12,12 +12,12 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/internal/escape"
-	"trial/internal/report/overview"
-	"trial/internal/service/baseline"
-	"trial/internal/service/coverage"
-	"trial/internal/testkit/trytest"
+	"trial/sim/service/baseline"
+	"trial/sim/service/coverage"
+	"trial/sim/service/overview"
 	"trial/sim/simtest"
 	"trial/sim/simtest/gen"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/sketches"
 	"trial/tests/internal/usertest"
 )

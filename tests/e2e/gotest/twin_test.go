@@ -11,7 +11,7 @@ import (
 // testOfTwin makes only Live's second build. Without the simulator it links quickly.
 const testOfTwin = `package small
 
-import ("os"; "testing"; "trial/internal/detruntime")
+import ("os"; "testing"; "trial/sim/detruntime")
 
 func TestTwin(t *testing.T) {
 	dir, _ := os.Getwd()

@@ -12,10 +12,10 @@ import (
 	"trial/client"
 	"trial/engine/kafka/weakness"
 	"trial/internal/escape"
-	"trial/internal/service/promise"
-	"trial/internal/testkit/trytest"
+	"trial/sim/service/promise"
 	"trial/sim/simtest"
 	"trial/sim/simtest/gen"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/usertest"
 )
 

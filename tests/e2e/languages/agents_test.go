@@ -14,8 +14,8 @@ import (
 
 	"golang.org/x/tools/txtar"
 
-	"trial/internal/program"
 	"trial/internal/xslices"
+	"trial/sim/linux"
 	"trial/tests/internal/example"
 	"trial/tests/internal/suite"
 )
@@ -37,17 +37,17 @@ func commandOf(t *testing.T, line string) []string {
 }
 
 // runScript runs a program for some seconds of virtual time. Without a setting it gets no agent.
-func runScript(t *testing.T, dir string, command []string, code *program.CodeSetting) (*program.World, *program.Machine, error) {
+func runScript(t *testing.T, dir string, command []string, code *linux.CodeSetting) (*linux.World, *linux.Machine, error) {
 	w, _ := example.OpenWorld(nil)
 	t.Cleanup(w.Close)
-	s := &program.Service{Name: "app", Names: []string{"app"}, Dir: dir, Code: code, Restart: program.Never,
-		Command: func(m *program.Machine) ([]string, []string) { return command, m.Environment() }}
+	s := &linux.Service{Name: "app", Names: []string{"app"}, Dir: dir, Code: code, Restart: linux.Never,
+		Command: func(m *linux.Machine) ([]string, []string) { return command, m.Environment() }}
 	example.Must(0, w.Add(s))
 	return w, s.Machines()[0], w.Run(w.Now() + 10*time.Second)
 }
 
-func outputOf(w *program.World) string {
-	return strings.Join(xslices.Map(w.Output, func(l program.Line) string { return l.Text }), "\n")
+func outputOf(w *linux.World) string {
+	return strings.Join(xslices.Map(w.Output, func(l linux.Line) string { return l.Text }), "\n")
 }
 
 func TestInstrumentationDoesNotChangeWhatAProgramDoes(t *testing.T) {
@@ -77,7 +77,7 @@ func TestInstrumentationDoesNotChangeWhatAProgramDoes(t *testing.T) {
 		t.Run(c.command, func(t *testing.T) {
 			dir, command := scripts(t), commandOf(t, c.command)
 			plain, _, plainErr := runScript(t, dir, command, nil)
-			w, _, err := runScript(t, dir, command, &program.CodeSetting{})
+			w, _, err := runScript(t, dir, command, &linux.CodeSetting{})
 			if got, want := outputOf(w), outputOf(plain); got != want || !strings.Contains(want, "\nend\n") || errors.Join(err, plainErr) != nil {
 				t.Errorf("with the agent: %v\n%s\nwithout it: %v\n%s", err, got, plainErr, want)
 			}
@@ -88,7 +88,7 @@ func TestInstrumentationDoesNotChangeWhatAProgramDoes(t *testing.T) {
 					t.Errorf("%s:%d was not reported", file, n)
 				}
 			}
-			leftOut := xslices.Map(w.Uninstrumented(), func(x program.Uninstrumented) string { return filepath.Base(x.Code) })
+			leftOut := xslices.Map(w.Uninstrumented(), func(x linux.Uninstrumented) string { return filepath.Base(x.Code) })
 			if strings.Join(leftOut, ", ") != c.leftOut || len(w.Notes()) > 0 {
 				t.Errorf("left out %q, want %q; the notes are %q", w.Uninstrumented(), c.leftOut, w.Notes())
 			}
@@ -97,7 +97,7 @@ func TestInstrumentationDoesNotChangeWhatAProgramDoes(t *testing.T) {
 }
 
 func TestALineFaultInUninstrumentedCodeGivesTheReason(t *testing.T) {
-	_, m, _ := runScript(t, scripts(t), commandOf(t, "python packed.py"), &program.CodeSetting{})
+	_, m, _ := runScript(t, scripts(t), commandOf(t, "python packed.py"), &linux.CodeSetting{})
 	for line, want := range map[string]string{"zipped.py:1": "zip archive", "compiled.py:1": "without its source", "noisy.py:1": "python -E"} {
 		if err := m.CheckLine(line); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", line, err, want)
@@ -108,8 +108,8 @@ func TestALineFaultInUninstrumentedCodeGivesTheReason(t *testing.T) {
 func TestAFailureOfAnAgentIsNotThrownIntoTheProgram(t *testing.T) {
 	for _, line := range []string{"python audited.py", "node breaks.cjs"} {
 		t.Run(line, func(t *testing.T) {
-			w, _, err := runScript(t, scripts(t), commandOf(t, line), &program.CodeSetting{})
-			if _, ok := errors.AsType[*program.AgentError](err); !ok || strings.Contains(outputOf(w), "Error") {
+			w, _, err := runScript(t, scripts(t), commandOf(t, line), &linux.CodeSetting{})
+			if _, ok := errors.AsType[*linux.AgentError](err); !ok || strings.Contains(outputOf(w), "Error") {
 				t.Errorf("the run ends with %v, after\n%s", err, outputOf(w))
 			}
 		})
@@ -117,7 +117,7 @@ func TestAFailureOfAnAgentIsNotThrownIntoTheProgram(t *testing.T) {
 }
 
 func TestAnErrorOfASignalHandlerPassesThroughTheAgent(t *testing.T) {
-	w, _, err := runScript(t, scripts(t), commandOf(t, "python interrupted.py"), &program.CodeSetting{})
+	w, _, err := runScript(t, scripts(t), commandOf(t, "python interrupted.py"), &linux.CodeSetting{})
 	if err != nil || !strings.Contains(outputOf(w), "\nend\n") {
 		t.Errorf("the run ends with %v, after\n%s", err, outputOf(w))
 	}
@@ -147,7 +147,7 @@ func TestStacksShowWhereThreadsAndTasksWait(t *testing.T) {
 		"node waits.ts":   {`waits.ts", line 3 in consume`},
 	} {
 		t.Run(line, func(t *testing.T) {
-			w, m, err := runScript(t, scripts(t), commandOf(t, line), &program.CodeSetting{})
+			w, m, err := runScript(t, scripts(t), commandOf(t, line), &linux.CodeSetting{})
 			example.Must(0, err)
 			w.Freeze()
 			dumps := m.Stacks()
@@ -161,7 +161,7 @@ func TestStacksShowWhereThreadsAndTasksWait(t *testing.T) {
 // The linter checks the agent for Python; see its ruff.toml.
 func TestTheAgentForNodeHasTheSyntaxOfNode16(t *testing.T) {
 	const parse = `for (const file of process.argv.slice(1)) require("internal/deps/acorn/acorn/dist/acorn").parse(fs.readFileSync(file, "utf8"), {ecmaVersion: 2021})`
-	dir := suite.Path("internal/program/agents")
+	dir := suite.Path("sim/linux/agents")
 	status, _, stderr := suite.Run(t, exec.Command(suite.Tool(t, "node"), "--expose-internals", "-e", parse, dir+"/agent.cjs", dir+"/rewrite.cjs"))
 	if status != 0 {
 		t.Error(stderr)

@@ -24,7 +24,7 @@ import (
 func workspace(t *testing.T) string {
 	t.Setenv("TRIAL_CACHE", t.TempDir())
 	dir := filepath.Join(t.TempDir(), "the shop")
-	archive := example.Must(txtar.ParseFile(suite.Path("internal/service/gocode/testdata/shop.txtar")))
+	archive := example.Must(txtar.ParseFile(suite.Path("sim/service/gocode/testdata/shop.txtar")))
 	example.Must(0, os.CopyFS(dir, example.Must(txtar.FS(archive))))
 	return dir
 }

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"trial/internal/service/gocode"
-	"trial/internal/service/goprogram"
+	"trial/sim/service/gocode"
+	"trial/sim/service/goprogram"
 	"trial/tests/internal/example"
 )
 

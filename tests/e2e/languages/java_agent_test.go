@@ -9,16 +9,16 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
 	"trial/tests/internal/example"
 )
 
 // withoutGreeting returns the output of a JVM without the line in which it repeats Trial's options.
-func withoutGreeting(w *program.World) (lines []string) {
+func withoutGreeting(w *linux.World) (lines []string) {
 	for _, l := range w.Output {
-		if l.Stream != 0 && !program.IsJavaGreeting(l.Text) {
+		if l.Stream != 0 && !linux.IsJavaGreeting(l.Text) {
 			lines = append(lines, l.Text)
 		}
 	}
@@ -28,7 +28,7 @@ func withoutGreeting(w *program.World) (lines []string) {
 // The launcher compiles three source files: a compact one with an instance main method, and one with code before super().
 func TestInstrumentationDoesNotChangeWhatJava25Does(t *testing.T) {
 	dir := javaPrograms(t, "true")
-	w, m, err := runScript(t, dir, commandOf(t, "java source/Main.java"), &program.CodeSetting{})
+	w, m, err := runScript(t, dir, commandOf(t, "java source/Main.java"), &linux.CodeSetting{})
 	const want = "ann orders 1 item|odd|ann orders no x|odd|end|error: blocked"
 	if got := strings.Join(withoutGreeting(w), "|"); got != want || err != nil || len(w.Uninstrumented()) > 0 {
 		t.Fatalf("the output is %s, want %s; %v, %v", got, want, err, w.Uninstrumented())
@@ -38,7 +38,7 @@ func TestInstrumentationDoesNotChangeWhatJava25Does(t *testing.T) {
 			t.Errorf("the handler of %s was not reported: %v", file, w.Coverage())
 		}
 	}
-	caught := xslices.Filter(w.CodeEvents(), func(e program.CodeEvent) bool { return e.Kind == program.Caught && e.Place.Path == "Main.java" })
+	caught := xslices.Filter(w.CodeEvents(), func(e linux.CodeEvent) bool { return e.Kind == linux.Caught && e.Place.Path == "Main.java" })
 	if len(caught) != 2 || caught[0].Thread == caught[1].Thread || !strings.HasPrefix(caught[0].ThreadName, "virtual thread #") {
 		t.Errorf("want the handler in two virtual threads, got %+v", caught)
 	}
@@ -51,8 +51,8 @@ func TestInstrumentationDoesNotChangeWhatJava25Does(t *testing.T) {
 
 func TestAFailureOfTheJavaAgentEndsTheRun(t *testing.T) {
 	dir := javaPrograms(t, quickJavac+"Breaks.java")
-	w, _, err := runScript(t, dir, commandOf(t, "java -cp classes Breaks"), &program.CodeSetting{})
-	if _, ok := errors.AsType[*program.AgentError](err); !ok || strings.Contains(outputOf(w), "Exception") {
+	w, _, err := runScript(t, dir, commandOf(t, "java -cp classes Breaks"), &linux.CodeSetting{})
+	if _, ok := errors.AsType[*linux.AgentError](err); !ok || strings.Contains(outputOf(w), "Exception") {
 		t.Errorf("the run ends with %v, after\n%s", err, outputOf(w))
 	}
 }
@@ -60,7 +60,7 @@ func TestAFailureOfTheJavaAgentEndsTheRun(t *testing.T) {
 // With the agent this JVM would refuse to start.
 func TestAJVMWithAnAOTCacheRunsUninstrumented(t *testing.T) {
 	dir := javaPrograms(t, quickJavac+"Hello.java && jar cfe hello.jar Hello -C classes . && java -XX:AOTCacheOutput=hello.aot -jar hello.jar")
-	w, _, err := runScript(t, dir, commandOf(t, "java @aot.options -jar hello.jar"), &program.CodeSetting{})
+	w, _, err := runScript(t, dir, commandOf(t, "java @aot.options -jar hello.jar"), &linux.CodeSetting{})
 	if got := withoutGreeting(w); strings.Join(got, "|") != "hello" || err != nil || len(w.Uninstrumented()) != 1 {
 		t.Errorf("the output is %q; %v, %v", got, err, w.Uninstrumented())
 	}
@@ -69,36 +69,36 @@ func TestAJVMWithAnAOTCacheRunsUninstrumented(t *testing.T) {
 // HotSpot alone refuses to archive classes if the class path has a directory.
 func TestClassesInADirectoryAreArchived(t *testing.T) {
 	dir := javaPrograms(t, quickJavac+"Lists.java && cd other && "+quickJavac+"Lists.java")
-	run := func(s *program.Service, options func(*program.Machine) string) string {
+	run := func(s *linux.Service, options func(*linux.Machine) string) string {
 		w, _ := example.OpenWorld(nil)
 		t.Cleanup(w.Close)
-		s.Name, s.Names, s.Restart = "app", []string{"app"}, program.Never
-		s.Command = func(m *program.Machine) ([]string, []string) {
+		s.Name, s.Names, s.Restart = "app", []string{"app"}, linux.Never
+		s.Command = func(m *linux.Machine) ([]string, []string) {
 			return commandOf(t, "java -cp classes "+options(m)+" Lists"), m.Environment()
 		}
 		example.Must(0, w.Add(s))
 		example.Must(0, w.Run(w.Now()+10*time.Second))
 		return strings.Join(withoutGreeting(w), "\n") + "\n"
 	}
-	maker := &program.Service{Dir: dir, Volumes: []string{supervisor.ArchiveVolume}}
-	run(maker, func(*program.Machine) string {
+	maker := &linux.Service{Dir: dir, Volumes: []string{supervisor.ArchiveVolume}}
+	run(maker, func(*linux.Machine) string {
 		return "-XX:ArchiveClassesAtExit=" + path.Join(supervisor.ArchiveVolume, supervisor.ClassArchive)
 	})
 	files := map[string][]byte{}
 	for _, name := range []string{supervisor.ClassArchive, supervisor.ClassDirectories} {
 		files[name] = maker.Machines()[0].ReadFile(path.Join(supervisor.ArchiveVolume, name))
 	}
-	uses := func(m *program.Machine) string {
+	uses := func(m *linux.Machine) string {
 		return "-Xlog:class+load -XX:SharedArchiveFile=" + m.File(supervisor.ClassArchive)
 	}
-	output := run(&program.Service{Dir: dir, Files: files, Code: &program.CodeSetting{}}, uses)
+	output := run(&linux.Service{Dir: dir, Files: files, Code: &linux.CodeSetting{}}, uses)
 	if !strings.Contains(output, "\nlists 1\n") {
 		t.Errorf("the program doesn't see its directory:\n%s", output)
 	}
-	if output := run(&program.Service{Dir: dir, Files: files}, uses); !strings.Contains(output, " Lists source: shared objects file") {
+	if output := run(&linux.Service{Dir: dir, Files: files}, uses); !strings.Contains(output, " Lists source: shared objects file") {
 		t.Errorf("the class is not from the archive:\n%s", output)
 	}
-	if output := run(&program.Service{Dir: dir + "/other", Files: files}, uses); !strings.Contains(output, "\nother\n") {
+	if output := run(&linux.Service{Dir: dir + "/other", Files: files}, uses); !strings.Contains(output, "\nother\n") {
 		t.Errorf("a JVM in another directory doesn't run its own class:\n%s", output)
 	}
 }

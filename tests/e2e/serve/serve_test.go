@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/host/serve"
-	"trial/internal/testkit/servetest"
+	"trial/sim/testkit/servetest"
 	"trial/tests/internal/exactlyonce"
 	"trial/tests/internal/secure"
 	"trial/tests/internal/sharegroup"

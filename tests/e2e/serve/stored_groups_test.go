@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/host/serve"
-	"trial/internal/testkit/servetest"
+	"trial/sim/testkit/servetest"
 )
 
 // In the stored data directories, both groups read the nine records of orders.

@@ -21,7 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"trial/host/serve"
-	"trial/internal/testkit/servetest"
+	"trial/sim/testkit/servetest"
 )
 
 // release is a released commit. Its archives have the data of three brokers, after a shutdown and after kill -9.

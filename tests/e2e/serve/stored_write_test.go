@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/testkit/servetest"
+	"trial/sim/testkit/servetest"
 )
 
 // TestWriteStoredData writes the archives of the last of releases. Those of earlier ones are never written again.

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/suite"
 )
 

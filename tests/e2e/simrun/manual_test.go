@@ -5,7 +5,7 @@ package simrun
 import (
 	"testing"
 
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/reader"
 	"trial/tests/internal/suite"
 )

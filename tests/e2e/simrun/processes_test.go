@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/testkit/fleet"
+	"trial/sim/testkit/fleet"
 	"trial/tests/internal/suite"
 )
 

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/lessons/stories"
-	"trial/internal/testkit/trytest"
+	"trial/sim/lessons/stories"
+	"trial/sim/testkit/trytest"
 )
 
 // The output of each story is in testdata/stories. UPDATE_GOLDEN=1 writes it.

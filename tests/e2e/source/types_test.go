@@ -163,4 +163,4 @@ func wrongForWasm(root string, pkgs ...string) (found []string, err error) {
 }
 
 // realEdge matches the packages that need sockets, files and processes.
-var realEdge = regexp.MustCompile(`^(host|cmd|try|examples|tests)(/|$)|^(clock/real|net/tcpnet|disk/osdisk|internal/cli|internal/testkit/(fleet|manual)|tools/tidy|tools/release)$`)
+var realEdge = regexp.MustCompile(`^(host|cmd|try|examples|tests)(/|$)|^(clock/real|net/tcpnet|disk/osdisk|internal/cli|sim/testkit/(fleet|manual)|tools/tidy|tools/release)$`)

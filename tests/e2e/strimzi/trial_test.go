@@ -6,10 +6,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/strimzi"
+	"trial/sim/testkit/sweep"
 )
 
 // ask simulates one question with a few seeds.

@@ -8,10 +8,10 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/strimzi"
+	"trial/sim/testkit/sweep"
 )
 
 // A rolling restart must not lose or block partitions with three replicas. The same holds for the

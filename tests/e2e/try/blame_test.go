@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/suite"
 	"trial/tests/internal/trials"
 )

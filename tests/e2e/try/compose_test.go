@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/report/timeline"
-	"trial/internal/testkit/pagetest"
-	"trial/internal/testkit/trytest"
+	"trial/sim/report/timeline"
+	"trial/sim/testkit/pagetest"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/trials"
 )
 

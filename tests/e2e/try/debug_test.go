@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/testapp"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/testapp"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/trials"
 )
 

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/faultyhost"
-	"trial/internal/testkit/testapp"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/faultyhost"
+	"trial/sim/testkit/testapp"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/trials"
 )
 

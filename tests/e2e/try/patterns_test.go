@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 )
 
 // Patterns for [trytest.ExpectJSON] that several tests share.

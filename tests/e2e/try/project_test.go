@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/testapp"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/testapp"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/trials"
 )
 

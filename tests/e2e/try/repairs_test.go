@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/report/overview"
-	"trial/internal/testkit/pagetest"
-	"trial/internal/testkit/testapp"
-	"trial/internal/testkit/trytest"
+	"trial/sim/service/overview"
+	"trial/sim/testkit/pagetest"
+	"trial/sim/testkit/testapp"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/trials"
 )
 

@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/pagetest"
-	"trial/internal/testkit/testapp"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/pagetest"
+	"trial/sim/testkit/testapp"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/trials"
 )
 

@@ -11,11 +11,11 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/report/overview"
-	"trial/internal/report/timeline"
-	"trial/internal/testkit/pagetest"
-	"trial/internal/testkit/testapp"
-	"trial/internal/testkit/trytest"
+	"trial/sim/report/timeline"
+	"trial/sim/service/overview"
+	"trial/sim/testkit/pagetest"
+	"trial/sim/testkit/testapp"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/trials"
 )
 

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/service/baseline"
-	"trial/internal/testkit/trytest"
+	"trial/sim/service/baseline"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/trials"
 )
 

@@ -4,7 +4,7 @@ package main
 import (
 	"log"
 
-	"trial/internal/testkit/testapp"
+	"trial/sim/testkit/testapp"
 )
 
 func main() {

@@ -13,8 +13,8 @@ import (
 	"sync"
 	"testing"
 
-	"trial/internal/kafkadist"
 	"trial/internal/testcache"
+	"trial/sim/kafkadist"
 	"trial/tests/internal/suite"
 	"trial/tools/evidence"
 )

@@ -20,7 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/host/serve"
-	"trial/internal/testkit/servetest"
+	"trial/sim/testkit/servetest"
 )
 
 const (

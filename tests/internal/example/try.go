@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"trial/internal/escape"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/suite"
 )
 

@@ -7,17 +7,17 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
-	"trial/internal/service/rounds"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
+	"trial/sim/service/rounds"
 	"trial/tests/internal/suite"
 )
 
 // OpenWorld returns a world without machines, and its cluster, which has the topics orders and invoices. b may be nil.
-func OpenWorld(b *supervisor.Branch) (*program.World, *run.Live) {
+func OpenWorld(b *supervisor.Branch) (*linux.World, *run.Live) {
 	c := rounds.Cluster{Production: true, Options: scenario.Options{Scenario: "calm", Mode: plan.Unbounded, Brokers: 3}}
 	c.Topics = []plan.Topic{{Name: "orders", Partitions: 1, Replicas: 3}, {Name: "invoices", Partitions: 1, Replicas: 3}}
 	c.Complete = func(*plan.Plan) error { return nil }
@@ -25,7 +25,7 @@ func OpenWorld(b *supervisor.Branch) (*program.World, *run.Live) {
 	Must(0, err)
 	live := Must(run.OpenLive(p, run.RunOptions{}, 1e12))
 	Must(0, live.Advance(clock.Instant(time.Second)))
-	return Must(program.Open(live, program.Config{Epoch: time.Unix(1e9, 0), Patience: time.Minute, Branch: b})), live
+	return Must(linux.Open(live, linux.Config{Epoch: time.Unix(1e9, 0), Patience: time.Minute, Branch: b})), live
 }
 
 // Python returns the path of the interpreter. python3 may be a slow script that chooses a version.

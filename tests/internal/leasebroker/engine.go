@@ -9,16 +9,16 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/brokers/enginefile"
-	"trial/internal/program"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/linux"
+	"trial/sim/service/enginefile"
 	"trial/tests/internal/example"
 )
 
 // Load loads a description with one node, in which SELF is the test binary.
 func Load(t *testing.T, text string) (*plan.Engine, error) {
-	if err := program.VirtualTime(); err != nil {
+	if err := linux.VirtualTime(); err != nil {
 		t.Skip(err)
 	}
 	t.Chdir(t.TempDir()) // for the logs of a first run that fails

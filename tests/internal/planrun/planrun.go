@@ -13,9 +13,9 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/brokers"
 	"trial/internal/testcache"
 	"trial/seeds/expect"
+	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/tools/storedplans"

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testkit/manual"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/manual"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/simruntest"
 	"trial/tests/internal/suite"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testkit/manual"
+	"trial/sim/testkit/manual"
 	"trial/tests/internal/suite"
 )
 

@@ -17,5 +17,5 @@
 // A quote that ends with a line "..." is cut after the line with the label of its last line, or else after "result:". One that begins
 // with its verdict has only the story and the lines with its labels. A command that succeeds must print no warning.
 //
-// Not here: the files trial.yaml of the manual (internal/testkit/manual).
+// Not here: the files trial.yaml of the manual (sim/testkit/manual).
 package reader

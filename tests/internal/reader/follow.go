@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/suite"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/program/supervisor"
+	"trial/sim/linux/supervisor"
 	"trial/tests/internal/suite"
 )
 

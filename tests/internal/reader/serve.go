@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"trial/internal/freeport"
-	"trial/internal/testkit/fleet"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/fleet"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/suite"
 )
 

@@ -17,9 +17,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/control/image"
-	"trial/internal/testkit/servetest"
-	"trial/internal/testkit/sweep"
-	"trial/internal/testkit/tlstest"
+	"trial/sim/testkit/servetest"
+	"trial/sim/testkit/sweep"
+	"trial/sim/testkit/tlstest"
 )
 
 // Users with the permissions for all operations.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testkit/servetest"
-	"trial/internal/testkit/tlstest"
+	"trial/sim/testkit/servetest"
+	"trial/sim/testkit/tlstest"
 )
 
 // Trip is what a client program gets. It produces a record with Name as value, and consumes it as a member of the group Name.

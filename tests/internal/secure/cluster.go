@@ -17,8 +17,8 @@ import (
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/image"
 	"trial/host/serve"
-	"trial/internal/testkit/servetest"
-	"trial/internal/testkit/tlstest"
+	"trial/sim/testkit/servetest"
+	"trial/sim/testkit/tlstest"
 )
 
 // listener is a listener for clients.

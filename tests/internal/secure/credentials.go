@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/setup"
-	"trial/internal/testkit/servetest"
+	"trial/sim/testkit/servetest"
 )
 
 const (

@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/testkit/servetest"
-	"trial/internal/testkit/tlstest"
+	"trial/sim/testkit/servetest"
+	"trial/sim/testkit/tlstest"
 )
 
 // flaw makes a right attempt wrong in one respect.

@@ -15,7 +15,7 @@ import (
 	saslPlain "github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
-	"trial/internal/testkit/servetest"
+	"trial/sim/testkit/servetest"
 )
 
 // FranzGo makes the trips with franz-go.

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/internal/record"
-	"trial/internal/testkit/servetest"
+	"trial/sim/testkit/servetest"
 )
 
 // Attempts write to the topic data, and read the record in the topic hidden.

@@ -16,8 +16,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/testkit/servetest"
 	"trial/internal/wire"
+	"trial/sim/testkit/servetest"
 )
 
 // session is a connection of a client that continues after each error, as far as it can.

@@ -7,9 +7,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/client/requests"
-	"trial/internal/brokers/oracle"
 	"trial/internal/wire"
 	"trial/internal/xslices"
+	"trial/sim/brokers/oracle"
 )
 
 // offer is an API with the versions that a listener advertises.

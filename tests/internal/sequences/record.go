@@ -22,7 +22,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine/kafka/control/image"
-	"trial/internal/brokers/oracle"
+	"trial/sim/brokers/oracle"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"

@@ -7,8 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/brokers/oracle"
 	"trial/internal/wire"
+	"trial/sim/brokers/oracle"
 )
 
 // sequence has the connections of some clients that share topics and groups.

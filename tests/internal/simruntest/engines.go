@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/suite"
 	"trial/tests/internal/trials"
 )

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/suite"
 )
 

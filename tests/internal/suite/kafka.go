@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"trial/internal/kafkadist"
+	"trial/sim/kafkadist"
 )
 
 // kafkaLibs is the environment variable with the directory of the jars of Apache Kafka

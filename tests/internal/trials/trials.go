@@ -4,7 +4,7 @@
 //
 //   - it sees only what a user sees: the exit code, the output and the files
 //
-// Not here: what unit tests need, too (internal/testkit/trytest).
+// Not here: what unit tests need, too (sim/testkit/trytest).
 package trials
 
 import (
@@ -13,7 +13,7 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/suite"
 )
 

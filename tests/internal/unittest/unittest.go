@@ -4,7 +4,7 @@
 //
 //   - a named test that does not exist or that skips is a failure, although go test passes then
 //
-// Not here: the number of seeds inside a test (internal/testkit/sweep).
+// Not here: the number of seeds inside a test (sim/testkit/sweep).
 package unittest
 
 import (

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"trial/internal/escape"
-	"trial/internal/service/coverage"
+	"trial/sim/service/coverage"
 	"trial/tests/internal/suite"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/service/baseline"
+	"trial/sim/service/baseline"
 )
 
 // These are parts of the command lines of TestMailer.

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"testing"
 
-	"trial/internal/report/overview"
-	"trial/internal/testkit/pagetest"
+	"trial/sim/service/overview"
+	"trial/sim/testkit/pagetest"
 )
 
 // Find returns the first group of the first match.

@@ -10,11 +10,11 @@ import (
 	"testing"
 
 	"trial/internal/escape"
-	"trial/internal/report/overview"
-	"trial/internal/service/baseline"
-	"trial/internal/service/promise"
-	"trial/internal/testkit/pagetest"
 	"trial/internal/xslices"
+	"trial/sim/service/baseline"
+	"trial/sim/service/overview"
+	"trial/sim/service/promise"
+	"trial/sim/testkit/pagetest"
 )
 
 // Want is the expected result of a test: its exit status, one finding in the data of its HTML report, and a pattern for its output.

@@ -1,5 +1,5 @@
 // Package advice tests each piece of advice that simrun try gives about a client library: a service with the bug gets the advice, and
-// the replay passes once the service follows it. Run it after a change of internal/service/blame or internal/service/known.
+// the replay passes once the service follows it. Run it after a change of sim/service/blame or sim/service/known.
 package advice
 
 import (

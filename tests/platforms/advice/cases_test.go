@@ -42,7 +42,7 @@ var (
 	plainSarama   = edits("config.Producer.Idempotent = true", "")
 )
 
-// cases has one for each code in internal/service/blame/advice.go; a unit test there checks that.
+// cases has one for each code in sim/service/blame/advice.go; a unit test there checks that.
 var cases = []adviceCase{
 	{"spring-async-listener", spring, killAfterCommit, "Wait for the work in the listener", unawaitedSend, nil},
 	{"spring-async-listener", spring, killAfterCommit, "since Spring Kafka 3.2, return its CompletableFuture", unawaitedSend,

@@ -4,7 +4,7 @@
 try() { simrun try --in orders --out invoices --patience 5m "$@"; }
 
 check_supervisor() {
-  cd internal/program/supervisor
+  cd sim/linux/supervisor
   supervisor.test -test.timeout 30m
 }
 

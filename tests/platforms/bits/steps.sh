@@ -17,7 +17,7 @@ same_on_32_bits() {
 
 tests_on_32_bits() {
   GOARCH=386 go test ./engine/... ./client/... ./checks/... ./clock/virtual ./net/simnet ./disk/simdisk ./faults/... ./sim/... \
-    ./internal/{brokers,lessons,program,record,report,service,verdict}/... ./internal/wire ./cmd/simrun/internal/{matrix,sizing,explore} ./internal/testkit/{echo,enginetest}
+    ./internal/kafka/... ./cmd/simrun/internal/{matrix,sizing,explore}
 }
 
 step same_on_32_bits 100

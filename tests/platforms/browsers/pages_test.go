@@ -1,5 +1,5 @@
-// Package browsers shows that the web pages work in Chromium. The tests themselves are in internal/page/test.
-// Run ".ci/full browsers" after a change of internal/page, of tools/site, or of what simrun play and simrun serve send to a page.
+// Package browsers shows that the web pages work in Chromium. The tests themselves are in sim/page/test.
+// Run ".ci/full browsers" after a change of sim/page, of tools/site, or of what simrun play and simrun serve send to a page.
 package browsers
 
 import (
@@ -13,14 +13,14 @@ import (
 
 func TestPagesInABrowser(t *testing.T) { runInBrowser(t, "*.test.mjs") }
 
-// runInBrowser runs the files of internal/page/test that match a pattern. env has variables for them, such as
+// runInBrowser runs the files of sim/page/test that match a pattern. env has variables for them, such as
 // LIVE=http://127.0.0.1:4000/. The files themselves report a missing Chromium.
 func runInBrowser(t *testing.T, pattern string, env ...string) {
 	t.Helper()
-	pages := suite.Path("internal/page")
+	pages := suite.Path("sim/page")
 	_, err := os.Stat(filepath.Join(pages, "node_modules/playwright-core"))
 	if err != nil {
-		t.Fatalf("run `npm ci` in internal/page: %v", err)
+		t.Fatalf("run `npm ci` in sim/page: %v", err)
 	}
 	files, err := filepath.Glob(filepath.Join(pages, "test", pattern))
 	if err != nil || len(files) == 0 {

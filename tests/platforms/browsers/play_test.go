@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/lessons/stories"
-	"trial/internal/testkit/trytest"
+	"trial/sim/lessons/stories"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/suite"
 )
 

@@ -1,3 +1,3 @@
 // Package databases runs real database servers in virtual time. Run it after a change of volumes, of the statements that
-// internal/wiretap reads and refuses, or of try/internal/stores.
+// checks/wiretap reads and refuses, or of try/internal/stores.
 package databases

@@ -5,7 +5,7 @@ package databases
 import (
 	"testing"
 
-	"trial/internal/brokers"
+	"trial/sim/brokers"
 	"trial/tests/internal/example"
 	"trial/tests/internal/leasebroker"
 	"trial/tests/internal/suite"

@@ -117,7 +117,7 @@ func (d difference) matches(test string) bool {
 }
 
 func readDifferences(t *testing.T, name string) (list []difference) {
-	text, _ := os.ReadFile(suite.Path("internal/program/supervisor/testdata/differences", name+".txt")) // a suite without differences has no file
+	text, _ := os.ReadFile(suite.Path("sim/linux/supervisor/testdata/differences", name+".txt")) // a suite without differences has no file
 	for line := range strings.Lines(string(text)) {
 		f := strings.Fields(line)
 		if len(f) < 3 {

@@ -12,8 +12,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"trial/internal/program/supervisor"
-	"trial/internal/testkit/faultyhost"
+	"trial/sim/linux/supervisor"
+	"trial/sim/testkit/faultyhost"
 	"trial/tests/internal/example"
 	"trial/tests/internal/suite"
 )

@@ -1,5 +1,5 @@
 // Package linux compares the supervisor with Linux, by the tests of Go's standard library and of CPython. It also runs programs of
-// the C compiler. Run it after a change of internal/program/supervisor or internal/program/rdtsc.
+// the C compiler. Run it after a change of sim/linux/supervisor or sim/linux/supervisor/internal/rdtsc.
 //
 // Each test of a suite runs natively and under the supervisor. One that passes only natively must be listed in the supervisor's
 // testdata/differences/SUITE.txt, with the row of its calls.md that explains it. The native runs need root: they

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/program/supervisor"
+	"trial/sim/linux/supervisor"
 )
 
 // runner runs a command in a directory, and returns its error. line gets its output, and returns true at the start of a test.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/testkit/sweep"
+	"trial/sim/testkit/sweep"
 	"trial/tests/internal/example"
 )
 

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/program/jvmcode"
-	"trial/internal/testkit/jartest"
+	"trial/sim/linux/jvmcode"
+	"trial/sim/testkit/jartest"
 	"trial/tests/internal/example"
 	"trial/tests/internal/suite"
 )
@@ -55,12 +55,12 @@ func handlerLines(c *jvmcode.Class) (lines []int) {
 }
 
 func TestAgentIsUpToDate(t *testing.T) {
-	sources, _ := filepath.Glob(suite.Path("internal/program/jvmcode/agent/*.java"))
+	sources, _ := filepath.Glob(suite.Path("sim/linux/jvmcode/agent/*.java"))
 	files := compile(t, "8", sources...)
 	files["META-INF/MANIFEST.MF"] = []byte("Manifest-Version: 1.0\nPremain-Class: trial.agent.Agent\n")
 	built := jartest.Of(t, files)
 	if os.Getenv("UPDATE_GOLDEN") != "" {
-		if err := os.WriteFile(suite.Path("internal/program/jvmcode/agent.jar"), built, 0o644); err != nil {
+		if err := os.WriteFile(suite.Path("sim/linux/jvmcode/agent.jar"), built, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	} else if !bytes.Equal(built, jvmcode.Agent) {

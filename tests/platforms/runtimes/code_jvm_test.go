@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
 	"trial/tests/internal/example"
 	"trial/tests/internal/suite"
 )
@@ -52,7 +52,7 @@ func TestCodeOfAJVMIsWatched(t *testing.T) {
 		x := openShop(t, b, "Shop.java", string(example.Must(os.ReadFile(shopFile))))
 		x.add("load", loadDir, nil, "sh", "-c", load)
 		x.runFor(3 * time.Second)
-		x.m = x.add("app", dir, &program.CodeSetting{}, "sh", "-c", command)
+		x.m = x.add("app", dir, &linux.CodeSetting{}, "sh", "-c", command)
 		for len(x.CodeEvents()) == 0 && x.Now() < time.Minute {
 			x.runFor(time.Second)
 		}
@@ -108,8 +108,8 @@ func checkJavaShop(t *testing.T, x *shop) {
 	if want := map[int]bool{x.line("swallows"): true, x.line("rethrows"): true, x.line("never"): false}; fmt.Sprint(handlers) != fmt.Sprint(want) || len(x.Coverage()["app"]) != 1 {
 		t.Errorf("handlers %v in %d files, want %v", handlers, len(x.Coverage()["app"]), want)
 	}
-	first := func(kind program.CodeEventKind, comment string) program.CodeEvent {
-		i := slices.IndexFunc(events, func(e program.CodeEvent) bool {
+	first := func(kind linux.CodeEventKind, comment string) linux.CodeEvent {
+		i := slices.IndexFunc(events, func(e linux.CodeEvent) bool {
 			return e.Kind == kind && e.Place.Line == x.line(comment) && e.Place.Path == "shop/Shop.java"
 		})
 		if i < 0 {
@@ -117,30 +117,30 @@ func checkJavaShop(t *testing.T, x *shop) {
 		}
 		return events[i]
 	}
-	if e := first(program.Caught, "rethrows"); e.Error.Type != "java.lang.NumberFormatException" || e.Raised == nil || len(e.Frames) != 2 {
+	if e := first(linux.Caught, "rethrows"); e.Error.Type != "java.lang.NumberFormatException" || e.Raised == nil || len(e.Frames) != 2 {
 		t.Errorf("%+v", e)
 	}
-	if e := first(program.Caught, "swallows"); e.Raised != nil || e.Error.Frames[0].Line != x.line("origin") || e.Record == nil || e.Record.Topic != "orders" ||
+	if e := first(linux.Caught, "swallows"); e.Raised != nil || e.Error.Frames[0].Line != x.line("origin") || e.Record == nil || e.Record.Topic != "orders" ||
 		!strings.Contains(e.Values, "rec-") {
 		t.Errorf("%+v", e)
 	}
-	if e := first(program.Uncaught, "task"); e.Ends != "task" || !strings.Contains(e.Values, "rec-") {
+	if e := first(linux.Uncaught, "task"); e.Ends != "task" || !strings.Contains(e.Values, "rec-") {
 		t.Errorf("%+v", e)
 	}
-	if e := first(program.Called, "send"); e.Call != "KafkaProducer.send" || e.Library != "" || !strings.Contains(e.Values, "rec-") {
+	if e := first(linux.Called, "send"); e.Call != "KafkaProducer.send" || e.Library != "" || !strings.Contains(e.Values, "rec-") {
 		t.Errorf("%+v", e)
 	}
 	// The second JVM loads the classes at once. It repeats the record whose commit the kill has prevented.
 	sent, repeated := map[string]bool{}, false
 	for _, e := range events {
-		if e.Kind == program.Called && e.Place.Line == x.line("send") {
+		if e.Kind == linux.Called && e.Place.Line == x.line("send") {
 			repeated, sent[e.Values] = repeated || sent[e.Values], true
 		}
 	}
 	if !repeated {
 		t.Errorf("none of the sends of %d records stems from the second JVM", len(sent))
 	}
-	if e := first(program.Called, "commit"); e.Call != "KafkaConsumer.commitSync" || e.ThreadName != "main" {
+	if e := first(linux.Called, "commit"); e.Call != "KafkaConsumer.commitSync" || e.ThreadName != "main" {
 		t.Errorf("%+v", e)
 	}
 }

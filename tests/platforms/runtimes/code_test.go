@@ -11,19 +11,19 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
 	"trial/sim/cluster/run"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
 	"trial/tests/internal/example"
 	"trial/tests/internal/suite"
 )
 
 // shop is a run of a program in testdata.
 type shop struct {
-	*program.World
+	*linux.World
 	t      *testing.T
 	live   *run.Live
-	m      *program.Machine
+	m      *linux.Machine
 	file   string
 	source string
 	first  []string // the texts that OnCode has got
@@ -37,7 +37,7 @@ var shops = []struct{ name, tool, from, file, command string }{
 	{"ESM", "node", "shop.js", "shop.mjs", "exec $0 --expose-gc shop.mjs $1"},
 }
 
-func eachShop(t *testing.T, test func(t *testing.T, start func(mode string, code *program.CodeSetting) *shop)) {
+func eachShop(t *testing.T, test func(t *testing.T, start func(mode string, code *linux.CodeSetting) *shop)) {
 	for _, c := range shops {
 		t.Run(c.name, func(t *testing.T) {
 			tool, dir := suite.Tool(t, c.tool), t.TempDir()
@@ -50,7 +50,7 @@ func eachShop(t *testing.T, test func(t *testing.T, start func(mode string, code
 				"lib/vendored-1.dist-info/RECORD": "vendored.py,,\nsitecustomize.py,,\n"} {
 				example.Must(0, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666))
 			}
-			test(t, func(mode string, code *program.CodeSetting) *shop {
+			test(t, func(mode string, code *linux.CodeSetting) *shop {
 				x := openShop(t, nil, c.file, source)
 				t.Cleanup(x.Close)
 				x.m = x.add("app", dir, code, "sh", "-c", c.command, tool, mode)
@@ -64,14 +64,14 @@ func eachShop(t *testing.T, test func(t *testing.T, start func(mode string, code
 func openShop(t *testing.T, b *supervisor.Branch, file, source string) *shop {
 	x := &shop{t: t, file: file, source: source}
 	x.World, x.live = example.OpenWorld(b)
-	x.OnCode = func(_ *program.Machine, l program.CodeLine) { x.first = append(x.first, l.Text) }
+	x.OnCode = func(_ *linux.Machine, l linux.CodeLine) { x.first = append(x.first, l.Text) }
 	return x
 }
 
 // add starts a command on a new machine.
-func (x *shop) add(name, dir string, code *program.CodeSetting, command ...string) *program.Machine {
-	s := &program.Service{Name: name, Names: []string{name}, Dir: dir, Code: code, Restart: program.Never,
-		Command: func(m *program.Machine) ([]string, []string) { return command, m.Environment() }}
+func (x *shop) add(name, dir string, code *linux.CodeSetting, command ...string) *linux.Machine {
+	s := &linux.Service{Name: name, Names: []string{name}, Dir: dir, Code: code, Restart: linux.Never,
+		Command: func(m *linux.Machine) ([]string, []string) { return command, m.Environment() }}
 	example.Must(0, x.Add(s))
 	return s.Machines()[0]
 }
@@ -92,9 +92,9 @@ func (x *shop) output() (text string) {
 	return text
 }
 
-func (x *shop) event(kind program.CodeEventKind, comment string) program.CodeEvent {
+func (x *shop) event(kind linux.CodeEventKind, comment string) linux.CodeEvent {
 	x.t.Helper()
-	i := slices.IndexFunc(x.CodeEvents(), func(e program.CodeEvent) bool {
+	i := slices.IndexFunc(x.CodeEvents(), func(e linux.CodeEvent) bool {
 		return e.Kind == kind && (comment == "" || e.Place.Line == x.line(comment))
 	})
 	if i < 0 {
@@ -107,24 +107,24 @@ func (x *shop) event(kind program.CodeEventKind, comment string) program.CodeEve
 const mostEvents = 1000
 
 func TestWatchingTellsWhatTheCodeDoesAndChangesNoOutput(t *testing.T) {
-	eachShop(t, func(t *testing.T, start func(string, *program.CodeSetting) *shop) {
-		plain, x := start("end", nil), start("end", &program.CodeSetting{})
+	eachShop(t, func(t *testing.T, start func(string, *linux.CodeSetting) *shop) {
+		plain, x := start("end", nil), start("end", &linux.CodeSetting{})
 		plain.runFor(time.Second)
 		x.runFor(time.Second)
 		if x.output() != plain.output() || !strings.Contains(x.output(), "exit status 1") || plain.m.Watched() {
 			t.Errorf("with the agent the output is\n%s\nand without it\n%s", x.output(), plain.output())
 		}
-		if e := x.event(program.Caught, "swallows"); e.Raised != nil || e.Error.Message != "bad order" || e.Error.Frames[0].Line != x.line("raises") || !strings.Contains(e.Values, "rec-3") {
+		if e := x.event(linux.Caught, "swallows"); e.Raised != nil || e.Error.Message != "bad order" || e.Error.Frames[0].Line != x.line("raises") || !strings.Contains(e.Values, "rec-3") {
 			t.Errorf("%+v with %+v", e, e.Error)
 		}
-		if e := x.event(program.Called, "commits"); e.Call != "consumer.commit" || e.Place.Function != "work" || len(e.Frames) < 2 {
+		if e := x.event(linux.Called, "commits"); e.Call != "consumer.commit" || e.Place.Function != "work" || len(e.Frames) < 2 {
 			t.Errorf("%+v", e)
 		}
-		if x.event(program.Caught, "rethrows").Raised == nil || x.event(program.Caught, "often").Raised != nil || len(x.CodeEvents()) > mostEvents+25 {
+		if x.event(linux.Caught, "rethrows").Raised == nil || x.event(linux.Caught, "often").Raised != nil || len(x.CodeEvents()) > mostEvents+25 {
 			t.Errorf("a handler has a wrong end, or %d events are too many", len(x.CodeEvents()))
 		}
-		x.event(program.Muted, "often")
-		if last := x.CodeEvents()[len(x.CodeEvents())-1]; last.Kind != program.Uncaught || last.Ends != "process" {
+		x.event(linux.Muted, "often")
+		if last := x.CodeEvents()[len(x.CodeEvents())-1]; last.Kind != linux.Uncaught || last.Ends != "process" {
 			t.Errorf("the last event is %+v", last)
 		}
 		files := x.m.CodeFiles()
@@ -139,8 +139,8 @@ func TestWatchingTellsWhatTheCodeDoesAndChangesNoOutput(t *testing.T) {
 }
 
 func TestALineIsAMomentAndStacksShowWhereTheCodeWaits(t *testing.T) {
-	eachShop(t, func(t *testing.T, start func(string, *program.CodeSetting) *shop) {
-		x := start("go", &program.CodeSetting{})
+	eachShop(t, func(t *testing.T, start func(string, *linux.CodeSetting) *shop) {
+		x := start("go", &linux.CodeSetting{})
 		x.runFor(1500 * time.Millisecond)
 		example.Must(0, x.live.Fault("stall app before line "+x.text("commits")+" for 3s"))
 		x.runFor(3 * time.Second)
@@ -172,11 +172,11 @@ func TestALineIsAMomentAndStacksShowWhereTheCodeWaits(t *testing.T) {
 
 // The program makes two requests: one just before a try, and one in its first line.
 func TestAgentsTellWhichLinesAHandlerGuards(t *testing.T) {
-	eachShop(t, func(t *testing.T, start func(string, *program.CodeSetting) *shop) {
-		x := start("call", &program.CodeSetting{})
+	eachShop(t, func(t *testing.T, start func(string, *linux.CodeSetting) *shop) {
+		x := start("call", &linux.CodeSetting{})
 		x.add("store", t.TempDir(), nil, suite.Tool(t, "node"), "-e", "http.createServer((_, response) => response.end()).listen(8080)")
 		var got []string
-		x.OnGuarded = func(_ *program.Machine, g program.Guarded) { got = append(got, g.Line, g.Handler) }
+		x.OnGuarded = func(_ *linux.Machine, g linux.Guarded) { got = append(got, g.Line, g.Handler) }
 		x.runFor(5 * time.Second)
 		within := []string{fmt.Sprint(x.file, ":", x.line("guarded")-1), x.text("guarded")}
 		if len(got) != 2 || !slices.Contains(within, got[0]) || got[1] != x.text("guards") {

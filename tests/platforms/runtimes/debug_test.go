@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/example"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"testing"
 
-	"trial/internal/testkit/sweep"
+	"trial/sim/testkit/sweep"
 	"trial/tests/internal/example"
 )
 

@@ -9,6 +9,6 @@ step go test -tags portable ./disk/osdisk
 step go test -tags portable -run TestSeveralLogDirectories ./host/serve
 step env GOOS=windows go vet ./disk/osdisk
 step env GOOS=darwin go vet ./disk/osdisk
-step env GOARCH=arm64 go build ./internal/program/supervisor
+step env GOARCH=arm64 go build ./sim/linux/supervisor
 step built_for windows amd64
 step built_for darwin arm64

@@ -1,6 +1,6 @@
 // Package toolchain shows that Go tests work with other builds: the race detector, coverage, overlays, -exec, empty caches,
-// go tool simtest, and a new module that builds simrun. Run it for a new version of Go, and after a change of internal/detruntime,
-// internal/process, sim/bubble, or of the code of simtest and try that starts the go command.
+// go tool simtest, and a new module that builds simrun. Run it for a new version of Go, and after a change of sim/detruntime,
+// sim/internal/process, sim/bubble, or of the code of simtest and try that starts the go command.
 package toolchain
 
 import (

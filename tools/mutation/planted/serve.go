@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// FirstRecording and the seeds after it stand for the recordings of Apache Kafka (internal/brokers/oracle).
+// FirstRecording and the seeds after it stand for the recordings of Apache Kafka (sim/brokers/oracle).
 const FirstRecording uint64 = 1 << 63
 
 // Order asks for one run.

@@ -11,8 +11,8 @@ package main
 import (
 	"cmp"
 
-	"trial/internal/brokers/oracle"
 	"trial/internal/lessgc"
+	"trial/sim/brokers/oracle"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -26,7 +26,7 @@ func main() {
 
 func runSeed(seed uint64) planted.Outcome {
 	if seed >= planted.FirstRecording {
-		return planted.Outcome{Failure: replay(oracle.Sample()[seed-planted.FirstRecording]), Replay: "go test ./internal/brokers/oracle"}
+		return planted.Outcome{Failure: replay(oracle.Sample()[seed-planted.FirstRecording]), Replay: "go test ./sim/brokers/oracle"}
 	}
 	o := scenario.Options{Scenario: plan.All, Mode: scenario.GenericMode(seed)}
 	out := planted.Outcome{Replay: scenario.ReplayLine("replay", seed, o)}

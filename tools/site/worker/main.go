@@ -3,7 +3,7 @@
 // Command worker is a session of the live page that runs in a worker of the browser: the simulator as
 // WebAssembly. It speaks the protocol of simrun play with messages instead of HTTP.
 //
-// Not here: the session (internal/lessons/play), and the script that starts this program (tools/site).
+// Not here: the session (sim/lessons/play), and the script that starts this program (tools/site).
 package main
 
 import (
@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/lessons/play"
-	"trial/internal/lessons/stories"
+	"trial/sim/lessons/play"
+	"trial/sim/lessons/stories"
 )
 
 const frame = time.Second / 30

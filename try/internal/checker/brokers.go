@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"trial/checks"
-	"trial/internal/service/known"
-	"trial/internal/service/promise"
-	"trial/internal/verdict"
 	"trial/sim/cluster/run"
+	"trial/sim/report/verdict"
+	"trial/sim/service/known"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 )
 

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"trial/checks"
-	"trial/internal/service/promise"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 )
 

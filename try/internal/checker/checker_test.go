@@ -10,12 +10,12 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/service/compare"
-	"trial/internal/service/coverage"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
+	"trial/sim/service/compare"
+	"trial/sim/service/coverage"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/checker"
 	"trial/try/internal/ruling"
 )

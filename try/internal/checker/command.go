@@ -5,9 +5,9 @@ import (
 	"regexp"
 	"slices"
 
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 )
 

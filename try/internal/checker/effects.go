@@ -6,12 +6,12 @@ import (
 	"slices"
 
 	"trial/internal/phrase"
-	"trial/internal/service/causes"
-	"trial/internal/service/coverage"
-	"trial/internal/service/promise"
-	"trial/internal/service/sequence"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service/causes"
+	"trial/sim/service/coverage"
+	"trial/sim/service/promise"
+	"trial/sim/service/sequence"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 )
 

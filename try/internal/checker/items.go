@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/service/formula"
-	"trial/internal/service/ledger"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
+	"trial/sim/report/verdict"
+	"trial/sim/service/formula"
+	"trial/sim/service/ledger"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 )
 
 // Meets reports whether a record meets a condition of a promise, which may be nil.

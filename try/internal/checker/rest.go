@@ -3,11 +3,11 @@ package checker
 import (
 	"time"
 
-	"trial/internal/service/coverage"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service/coverage"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 )
 

@@ -3,11 +3,11 @@ package checker
 import (
 	"time"
 
-	"trial/internal/service/coverage"
-	"trial/internal/service/promise"
-	"trial/internal/service/sequence"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service/coverage"
+	"trial/sim/service/promise"
+	"trial/sim/service/sequence"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 )
 

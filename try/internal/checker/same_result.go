@@ -8,13 +8,13 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
-	"trial/internal/service/compare"
-	"trial/internal/service/coverage"
-	"trial/internal/service/identity"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service/compare"
+	"trial/sim/service/coverage"
+	"trial/sim/service/identity"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 )
 

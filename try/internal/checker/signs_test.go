@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"trial/internal/service/compare"
-	"trial/internal/service/promise"
+	"trial/sim/service/compare"
+	"trial/sim/service/promise"
 	"trial/try/internal/checker"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/service/promise"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 )
 

@@ -6,7 +6,7 @@ import (
 	"net"
 	"slices"
 
-	"trial/internal/program/supervisor"
+	"trial/sim/linux/supervisor"
 )
 
 // protocol reads the messages of one connection.

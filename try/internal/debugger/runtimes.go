@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"trial/internal/input"
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
 )
 
 // agentHost is the address of loopback at which agents listen, each at a free port. No service uses it, so it identifies them.
@@ -38,7 +38,7 @@ type runtime struct {
 
 // start is one start of the program of a machine.
 type start struct {
-	m       *program.Machine
+	m       *linux.Machine
 	suspend bool
 	forked  bool // see Target
 }
@@ -122,14 +122,14 @@ func (t Target) is(s supervisor.Socket) bool {
 // run before it, so the service is the process that has last used the network.
 type Finder map[string]Target
 
-// Files implements program.Debugger.
-func (Finder) Files(*program.Machine) map[string][]byte { return nil }
+// Files implements linux.Debugger.
+func (Finder) Files(*linux.Machine) map[string][]byte { return nil }
 
-// Attend implements program.Debugger.
+// Attend implements linux.Debugger.
 func (Finder) Attend() error { return nil }
 
-// Prepare implements program.Debugger.
-func (f Finder) Prepare(m *program.Machine, c *supervisor.Command) {
+// Prepare implements linux.Debugger.
+func (f Finder) Prepare(m *linux.Machine, c *supervisor.Command) {
 	name := m.Name()
 	var options string
 	for _, v := range c.Env {

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"trial/internal/input"
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
-	"trial/internal/service/promise"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
+	"trial/sim/service/promise"
 )
 
 // Options say where and when a debugger attaches.
@@ -37,7 +37,7 @@ const (
 	longestLoan = 3 * time.Second
 )
 
-// Session is the program.Debugger of one run.
+// Session is the linux.Debugger of one run.
 type Session struct {
 	Options
 	target    Target
@@ -48,7 +48,7 @@ type Session struct {
 	port      net.Listener // nil before the first wait
 	links     []*link
 
-	machine  program.Alone
+	machine  linux.Alone
 	folder   string       // of a program in an image
 	suspends bool         // the agents of this start wait for a debugger
 	known    map[int]bool // the processes of this start that have an agent
@@ -95,16 +95,16 @@ func (s *Session) Close() {
 // Attached reports whether a debugger has attached.
 func (s *Session) Attached() bool { return s.attached }
 
-// Files implements program.Debugger.
-func (s *Session) Files(m *program.Machine) map[string][]byte {
+// Files implements linux.Debugger.
+func (s *Session) Files(m *linux.Machine) map[string][]byte {
 	if m.Name() != s.target.Machine {
 		return nil
 	}
 	return s.target.runtime.files
 }
 
-// Prepare implements program.Debugger.
-func (s *Session) Prepare(m *program.Machine, c *supervisor.Command) {
+// Prepare implements linux.Debugger.
+func (s *Session) Prepare(m *linux.Machine, c *supervisor.Command) {
 	if m.Name() != s.target.Machine || s.left && !s.rehearses {
 		return
 	}
@@ -135,7 +135,7 @@ func (s *Session) opened(x supervisor.Socket) {
 	}
 }
 
-// Attend implements program.Debugger.
+// Attend implements linux.Debugger.
 func (s *Session) Attend() error {
 	for s.err == nil {
 		for len(s.arrivals) > 0 {

@@ -3,8 +3,8 @@ package effect
 import (
 	"slices"
 
-	"trial/internal/service/ledger"
-	"trial/internal/service/promise"
+	"trial/sim/service/ledger"
+	"trial/sim/service/promise"
 )
 
 const (

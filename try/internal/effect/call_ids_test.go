@@ -12,9 +12,9 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 )
 
 func packed[W io.WriteCloser](open func(io.Writer) W, text string) string {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service/promise"
+	"trial/sim/service/promise"
 )
 
 // AwaitCommits follows a check, and waits if the services seem to have stopped committing a partition.

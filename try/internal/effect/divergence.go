@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"trial/internal/phrase"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 )
 

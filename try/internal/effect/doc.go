@@ -54,6 +54,6 @@
 // if records are missing. The check watches for up to three minutes. A guarantee keeps at most 64 MiB of lines; more ends the run
 // without a verdict.
 //
-// Not here: the comparison of records with outputs, and the event history (internal/service/promise); guarantees about a
+// Not here: the comparison of records with outputs, and the event history (sim/service/promise); guarantees about a
 // whole result (result).
 package effect

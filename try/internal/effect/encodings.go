@@ -18,8 +18,8 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/service/promise"
 )
 
 // Each decoder here returns its input unless all of it is valid, because a part of rec-12 could be rec-1.

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 )
 
 // endpoint is a server whose calls are effects. Like a payment provider, it finishes a call although its client has died, and

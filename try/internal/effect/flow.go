@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/service/ledger"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/service/ledger"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/load"
 	"trial/try/internal/world"
 )
@@ -88,7 +88,7 @@ func (t *Tracker) read(x promise.Record) {
 	}
 }
 
-func (t *Tracker) printed(m *program.Machine, l program.Line) {
+func (t *Tracker) printed(m *linux.Machine, l linux.Line) {
 	if t.OnLine != nil {
 		t.OnLine(l)
 	}
@@ -114,7 +114,7 @@ const mostLineBytes, lineCost = 64 << 20, 128
 // longestContent is how much of a line tells it from the other lines of its record.
 const longestContent = 256
 
-func (t *Tracker) keepLine(f *flow, l program.Line, text string) {
+func (t *Tracker) keepLine(f *flow, l linux.Line, text string) {
 	content := strings.Clone(l.Text[:min(len(l.Text), longestContent)])
 	f.printed += len(text) + lineCost
 	if f.printed <= mostLineBytes {

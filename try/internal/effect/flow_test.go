@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/program"
-	"trial/internal/service/ledger"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
+	"trial/sim/linux"
+	"trial/sim/service/ledger"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/load"
 	"trial/try/internal/world"
 )
@@ -105,12 +105,12 @@ func TestEffectsWithoutARecordAreCounted(t *testing.T) {
 func TestLinesAreEffectsOfTheirService(t *testing.T) {
 	r := following(&spec.Promise{Kind: promise.Once, From: "orders", Lines: regexp.MustCompile(`billed (\S+)`), On: "app"})
 	r.loaded("orders", "rec-1", "rec-2", "rec-3")
-	machine := func(service string) *program.Machine {
-		return &program.Machine{Service: &program.Service{Name: service}}
+	machine := func(service string) *linux.Machine {
+		return &linux.Machine{Service: &linux.Service{Name: service}}
 	}
-	r.printed(machine("app"), program.Line{Text: "billed rec-1 after rec-2"})
-	r.printed(machine("app"), program.Line{Text: "got rec-2"})
-	r.printed(machine("db"), program.Line{Text: "billed rec-3"})
+	r.printed(machine("app"), linux.Line{Text: "billed rec-1 after rec-2"})
+	r.printed(machine("app"), linux.Line{Text: "got rec-2"})
+	r.printed(machine("db"), linux.Line{Text: "billed rec-3"})
 	if got := r.missed(); got != "rec-2 rec-3" || r.flows[0].printed != len("rec-1")+lineCost {
 		t.Errorf("missing: %s; %d bytes are kept", got, r.flows[0].printed)
 	}

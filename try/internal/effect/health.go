@@ -3,8 +3,8 @@ package effect
 import (
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/verdict"
+	"trial/sim/report/verdict"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 )
 

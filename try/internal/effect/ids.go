@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"trial/internal/service/promise"
+	"trial/sim/service/promise"
 )
 
 // ids returns the ids of the records that have caused an effect. Without "as" the first one is that of the selector of the records,

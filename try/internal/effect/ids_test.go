@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 )
 
 func TestAnOutputWithSeveralIDsIsAnEffectOfEach(t *testing.T) {

@@ -1,7 +1,7 @@
 package effect
 
 import (
-	"trial/internal/service/promise"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 )
 

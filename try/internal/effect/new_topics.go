@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"trial/internal/phrase"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/service/promise"
 	"trial/try/internal/load"
 )
 

@@ -3,8 +3,8 @@ package effect
 import (
 	"testing"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/load"
 )
 

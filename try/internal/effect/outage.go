@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/sequence"
+	"trial/sim/service/promise"
+	"trial/sim/service/sequence"
 	"trial/try/internal/ruling"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 )
 
 // outputs has what the services have written to topics and to the endpoint, for the promises about results.

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service/promise"
 )
 
 // noteFirst keeps the first effect of each record before the faults. The log has only the rows of the latest query.

@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"trial/internal/phrase"
-	"trial/internal/program"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
-	"trial/internal/service/sequence"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/report/verdict"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/sim/service/sequence"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
@@ -69,7 +69,7 @@ func (t *Tracker) AwaitRecovery() (v ruling.Ruling) {
 func (t *Tracker) lapses() []lapse {
 	all := slices.Concat(xslices.Map(t.w.FailingRoutes(), t.lapseOfRoute), t.lapsesOfOutputs())
 	// The test keeps down a program that it doesn't restart. In real time, the user would have to sit through the wait for a verdict.
-	if t.w.RealTime || !t.w.Live.Ready() || slices.ContainsFunc(t.w.Machines, (*program.Machine).Failed) {
+	if t.w.RealTime || !t.w.Live.Ready() || slices.ContainsFunc(t.w.Machines, (*linux.Machine).Failed) {
 		for i := range all {
 			all[i].failure = nil
 		}

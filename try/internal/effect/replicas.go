@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
@@ -19,12 +19,12 @@ const mostRolloutCrashes = 6
 
 // AwaitRollout waits until no rollout is in progress. It fails if one has failed or stalled.
 func (t *Tracker) AwaitRollout() (v ruling.Ruling) {
-	stuck := func(m *program.Machine, last time.Duration) bool {
+	stuck := func(m *linux.Machine, last time.Duration) bool {
 		since := last
 		if t.w.Round() > 0 { // it may exit until its dependencies have recovered
 			since = max(last, t.w.Calmed()+world.SettleLimit)
 		}
-		crashes := xslices.Count(m.Exits, func(e program.Exit) bool { return e.At >= since })
+		crashes := xslices.Count(m.Exits, func(e linux.Exit) bool { return e.At >= since })
 		return m.Failed() || crashes >= mostRolloutCrashes || t.w.Now() > max(last, t.w.Calmed())+world.StepTime(m)+world.StartLimit
 	}
 	t.w.TellWait("waiting for the rollout to finish")
@@ -42,13 +42,13 @@ func (t *Tracker) AwaitRollout() (v ruling.Ruling) {
 }
 
 // stopped returns the failure of a check that a machine keeps working.
-func stopped(m *program.Machine, check, format string, args ...any) *promise.Failure {
+func stopped(m *linux.Machine, check, format string, args ...any) *promise.Failure {
 	f := &promise.Failure{Kind: promise.Stopped, Promise: check, Subject: m.Service.Name, Replica: m.Name()}
 	f.Headline, f.Intro = promise.Lines(check + ": " + fmt.Sprintf(format, args...))
 	return f
 }
 
-func holdsRollout(m *program.Machine) string {
+func holdsRollout(m *linux.Machine) string {
 	n := len(m.Exits)
 	switch {
 	case m.Failed() && m.Service.Job:
@@ -67,7 +67,7 @@ func (t *Tracker) WatchLiveness(name string, d time.Duration, report func(ruling
 	var watch func()
 	watch = func() {
 		for _, c := range t.w.Programs.Changes[seen:] {
-			if c.Kind == program.ProbeStop && t.w.Machine(c.Machine).Service.Name == name {
+			if c.Kind == linux.ProbeStop && t.w.Machine(c.Machine).Service.Name == name {
 				failure := stopped(t.w.Machine(c.Machine), string(service.WatchLiveness), "at %s %s %s", promise.When(c.At), c.Machine, c.Text)
 				for _, f := range t.w.Faults() {
 					if f.Action() != service.WatchLiveness && time.Duration(f.At) >= t.w.Began(t.w.Round()) {
@@ -90,8 +90,8 @@ func (t *Tracker) WatchLiveness(name string, d time.Duration, report func(ruling
 func (t *Tracker) CheckAvailable() (v ruling.Ruling) {
 	for _, described := range t.w.Spec.Services {
 		s, began := t.w.Services[described.Name], t.w.Now()
-		withdrawn := func() []*program.Machine {
-			return xslices.Filter(s.Machines(), func(m *program.Machine) bool {
+		withdrawn := func() []*linux.Machine {
+			return xslices.Filter(s.Machines(), func(m *linux.Machine) bool {
 				hangs := s.Port != 0 && !s.Dependency && !t.w.IsCluster(s.Name) && m.Running() && !m.Ready() && t.w.Now() > m.StartedAt()+world.SettleLimit
 				return (m.Withdrawn() || hangs) && !m.Done()
 			})
@@ -133,7 +133,7 @@ func (t *Tracker) CheckReplicas(replicas *rounds.Replicas) (v ruling.Ruling) {
 // CheckMemory checks promise.WithinMemory for the services on trial.
 func (t *Tracker) CheckMemory() (v ruling.Ruling) {
 	for _, m := range t.w.Machines {
-		kills := xslices.Map(world.KillsAtLimit(m), func(e program.Exit) promise.Crash {
+		kills := xslices.Map(world.KillsAtLimit(m), func(e linux.Exit) promise.Crash {
 			return promise.Crash{At: e.At, Machine: m.Name(), Why: e.Status.String()}
 		})
 		if f := promise.KilledByBacklog(kills, t.w.Faults()); f != nil && !m.Service.Dependency {

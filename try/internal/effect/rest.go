@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/checker"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"

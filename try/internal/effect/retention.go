@@ -5,11 +5,11 @@ import (
 	"time"
 
 	"trial/internal/phrase"
-	"trial/internal/service"
-	"trial/internal/service/ledger"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/ledger"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 )
 
 // expiry has the records that brokers have deleted while faults kept the services from finishing them. No code could prevent that.

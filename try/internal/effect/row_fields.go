@@ -10,10 +10,10 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 )
 

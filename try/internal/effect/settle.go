@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"trial/internal/phrase"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
-	"trial/internal/service/sequence"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/sim/service/sequence"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )

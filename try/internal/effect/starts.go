@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/verdict"
+	"trial/sim/linux"
+	"trial/sim/report/verdict"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
@@ -23,13 +23,13 @@ func (t *Tracker) AwaitReady() (v ruling.Ruling) {
 		t.w.FindConsumer()
 		return v.Failed() || t.w.Ready()
 	})
-	if i := slices.IndexFunc(t.w.Machines, (*program.Machine).Starting); !ready && i >= 0 {
+	if i := slices.IndexFunc(t.w.Machines, (*linux.Machine).Starting); !ready && i >= 0 {
 		m := t.w.Machines[i]
 		v.Failure = ruling.NotWorking(ruling.NotReady, []string{m.Name()}, "%s is not ready after %v: %s", m.Name(), limit, m.NotReady())
 		return v
 	}
 	for _, m := range t.w.Machines {
-		if health, _ := m.Health(); health == program.Unhealthy && !v.Failed() && !t.w.Over() {
+		if health, _ := m.Health(); health == linux.Unhealthy && !v.Failed() && !t.w.Over() {
 			v.Notes = append(v.Notes, verdict.Note{Code: "unhealthy", Text: m.Trouble()})
 		}
 	}
@@ -73,7 +73,7 @@ func (t *Tracker) AwaitProject() (v ruling.Ruling) {
 	}
 	t.w.Await(signLimit, func() bool {
 		v.Add(t.CheckStarts(false))
-		return v.Failed() || !slices.ContainsFunc(t.w.Machines, func(m *program.Machine) bool {
+		return v.Failed() || !slices.ContainsFunc(t.w.Machines, func(m *linux.Machine) bool {
 			return !m.Done() && m.Service.Port == 0 && len(t.w.Witness.Tap.UseOf(m.Name()).Groups) == 0
 		})
 	})

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
-	"trial/internal/service/ledger"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service/ledger"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/load"
 )
 

@@ -3,7 +3,7 @@ package effect
 import (
 	"slices"
 
-	"trial/internal/service/promise"
+	"trial/sim/service/promise"
 )
 
 // deletions follows the tombstones in the input of a guarantee about rows.

@@ -5,13 +5,13 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/service"
-	"trial/internal/service/exits"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/linux/exits"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/sim/service/spec"
 	"trial/try/internal/load"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
@@ -25,7 +25,7 @@ type Tracker struct {
 	Outputs outputs
 	Outage  rounds.Outage
 	// OnLine gets each line that a program prints.
-	OnLine func(program.Line)
+	OnLine func(linux.Line)
 	// Measures says that the run is for the pace, so it reads rows more often, and waits for effects that no promise needs.
 	Measures   bool
 	learned    bool            // see LearnOutputs
@@ -104,7 +104,7 @@ func (t *Tracker) Requests(class string) int {
 	} else if slices.Contains(service.StatementClasses, class) {
 		return len(t.w.Refused)
 	}
-	return rounds.SentRequests(t.w.Witness.Tap, xslices.Map(t.w.Machines, (*program.Machine).Name), class)
+	return rounds.SentRequests(t.w.Witness.Tap, xslices.Map(t.w.Machines, (*linux.Machine).Name), class)
 }
 
 // Totals says what a run has shown beside its promises.

@@ -1,8 +1,8 @@
 package effect
 
 import (
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/service/promise"
 	"trial/try/internal/checker"
 	"trial/try/internal/load"
 )

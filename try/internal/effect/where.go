@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/checker"
 	"trial/try/internal/load"
 )

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 )
 
 // Windows returns those of a run whose rounds have passed. See promise.Exposure for the lines.

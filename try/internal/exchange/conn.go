@@ -1,7 +1,7 @@
 // Package exchange tells from the traffic of a client whether its writes were accepted. The exit status of a smoke test does not
 // tell that: curl succeeds after a status of 503, and an assertion fails after a service has accepted an order and lost it.
 //
-// Not here: how the client runs, and Kafka's protocol (try/internal/runner, internal/wiretap).
+// Not here: how the client runs, and Kafka's protocol (try/internal/runner, checks/wiretap).
 package exchange
 
 import (

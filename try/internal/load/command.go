@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"trial/internal/phrase"
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
-	"trial/internal/service/ledger"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
+	"trial/sim/service/ledger"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/checker"
 	"trial/try/internal/exchange"
 	"trial/try/internal/world"
@@ -38,7 +38,7 @@ type commander struct {
 	load    int // its index
 	habit   Habit
 	acked   *regexp.Regexp
-	free    []program.Client
+	free    []linux.Client
 	running []*execution
 	queue   []*unit       // of another run, which wait for a machine
 	next    time.Duration // no execution begins earlier
@@ -49,7 +49,7 @@ type commander struct {
 // execution is one run of a command.
 type execution struct {
 	*unit
-	on      program.Client
+	on      linux.Client
 	begun   time.Duration
 	batches int // of the tap, before it
 	conns   []*exchange.Conn
@@ -126,11 +126,11 @@ func (t *Traffic) startQueued(c *commander) {
 	}
 	own := append([]string{"TRIAL_ID={{id}}", "TRIAL_N={{n}}", "TRIAL_UUID={{uuid}}"}, c.Env...)
 	env := slices.Concat(c.ImageVariables(), filled(own))
-	x.on.Start(program.Task{
+	x.on.Start(linux.Task{
 		Args: t.w.Spec.Expand(x.on.Machine, filled(c.Command)), Env: t.w.Environment(&spec.Service{Env: env}, x.on.Machine), Number: x.number,
 		Prefers: c.targets, Lookups: &x.lookups,
 		OnSocket: func(supervisor.Socket) { x.hasDialled = true },
-		Watch: func() program.Watcher {
+		Watch: func() linux.Watcher {
 			conn := &exchange.Conn{}
 			x.conns = append(x.conns, conn)
 			return conn
@@ -148,7 +148,7 @@ func (t *Traffic) startQueued(c *commander) {
 }
 
 // Printed takes the acknowledgements from a line. It returns false if the machine runs no command of a load.
-func (t *Traffic) Printed(m *program.Machine, l program.Line) bool {
+func (t *Traffic) Printed(m *linux.Machine, l linux.Line) bool {
 	for _, c := range t.commanders {
 		for _, x := range c.running {
 			if x.on.Machine == m {

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"trial/faults"
-	"trial/internal/service"
-	"trial/internal/service/rounds"
+	"trial/sim/service"
+	"trial/sim/service/rounds"
 )
 
 // ending is the state of the events that end the load.

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/service"
-	"trial/internal/service/rounds"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/rounds"
+	"trial/sim/service/spec"
 )
 
 // loadChanges has the events of the load that last.

@@ -7,10 +7,10 @@ import (
 
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/service"
-	"trial/internal/service/ledger"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/ledger"
+	"trial/sim/service/spec"
 	"trial/try/internal/exchange"
 	"trial/try/internal/world"
 )

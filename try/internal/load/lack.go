@@ -1,6 +1,6 @@
 package load
 
-import "trial/internal/program/supervisor"
+import "trial/sim/linux/supervisor"
 
 // Lack has the programs that the first execution of a command has not found.
 type Lack struct {

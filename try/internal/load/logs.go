@@ -4,10 +4,10 @@ import (
 	"time"
 
 	"trial/internal/record"
-	"trial/internal/service/rounds"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	"trial/sim/cluster/scripted"
+	"trial/sim/service/rounds"
+	"trial/sim/service/spec"
 )
 
 // administer makes some changes to the topic of each load that allows them, and notes those that fail.

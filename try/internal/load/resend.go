@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 )
 
 // Send is a unit that another run sends again.

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 )
 
 func TestAReferenceSendsTheSameUnitsAtOtherTimes(t *testing.T) {

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/stores"
 	"trial/try/internal/world"
 )

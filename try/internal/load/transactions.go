@@ -5,14 +5,14 @@ import (
 	"slices"
 	"time"
 
+	"trial/checks/wiretap"
 	"trial/client"
 	"trial/clock"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
-	"trial/internal/service/spec"
-	"trial/internal/wiretap"
 	"trial/sim/cluster/scripted"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/sim/service/spec"
 )
 
 // transactions sends the records of the loads with a second producer. Only one of the two has records in flight, so they keep their order.

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 )
 
 // sendFollowers sends the other units of the entity of u.
@@ -95,7 +95,7 @@ func (t *Traffic) SendToEachInstance() {
 		if c := t.commander(k); c != nil {
 			c.next = 0 // whatever its rate
 		} else if l.Request != "" || l.Steps != nil {
-			n = slices.Max(xslices.Map(t.w.Machines, func(m *program.Machine) int { return len(m.Service.Machines()) }))
+			n = slices.Max(xslices.Map(t.w.Machines, func(m *linux.Machine) int { return len(m.Service.Machines()) }))
 		}
 		for range n {
 			t.SendOne(k)

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 )
 
 // twist is what an event has changed about a unit.

@@ -26,5 +26,5 @@
 // Threads are ranked: running goroutines, user code at a lock, user handlers, libraries at a lock, other user code, and
 // idle threads. Dumps include waiting async functions, but not virtual threads.
 //
-// Not here: the runs that lead to a chosen time (runner), and how a command enters a machine (internal/program).
+// Not here: the runs that lead to a chosen time (runner), and how a command enters a machine (sim/linux).
 package look

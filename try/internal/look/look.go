@@ -10,11 +10,11 @@ import (
 
 	"trial/internal/input"
 	"trial/internal/phrase"
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/world"
 )
 
@@ -24,9 +24,9 @@ type Question struct {
 	On []string // machines and services
 	// Command is a script for sh. If it is empty, a shell reads Input.
 	Command string
-	Input   func() string // see program.Visit
+	Input   func() string // see linux.Visit
 	Prompt  bool          // a person types the input
-	Limit   time.Duration // see program.Visit
+	Limit   time.Duration // see linux.Visit
 	// Begin is called when a command starts. It returns the writers for its output.
 	Begin func(*Answer) (stdout, stderr io.Writer)
 	// Note gets what the user should know about the latest command, and End its result.
@@ -114,7 +114,7 @@ func (q *Question) visit(w *world.World, x *Answer, out *redactedOutput) int {
 		out.flush()
 		q.Note(w.Spec.Hide(fmt.Sprintf(format, args...)))
 	}
-	v := program.Visit{Args: w.Spec.Expand(m, []string{shell, "-c", q.Command}), Output: out.write, Limit: q.Limit, Typed: q.Prompt}
+	v := linux.Visit{Args: w.Spec.Expand(m, []string{shell, "-c", q.Command}), Output: out.write, Limit: q.Limit, Typed: q.Prompt}
 	v.Expired = func() {
 		note("the command was killed after %v (--exec-timeout). It may have waited for a paused program", q.Limit)
 	}
@@ -134,7 +134,7 @@ func (q *Question) visit(w *world.World, x *Answer, out *redactedOutput) int {
 	status, err := m.Visit(v)
 	out.flush()
 	switch {
-	case errors.Is(err, program.ErrExpired):
+	case errors.Is(err, linux.ErrExpired):
 		v.Expired()
 		return statusExpired
 	case errors.Is(err, supervisor.ErrInterrupted):

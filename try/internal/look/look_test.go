@@ -7,10 +7,10 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/program"
-	"trial/internal/report/explain"
-	"trial/internal/report/why"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/report/explain"
+	"trial/sim/report/why"
 	"trial/try/internal/look"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
@@ -30,7 +30,7 @@ func TestAPrintedTimeStandsForTheEndOfItsMillisecond(t *testing.T) {
 }
 
 func TestTheEventsAtATurnAreItsFaultsOrTheLastOnesBefore(t *testing.T) {
-	o := &world.Outcome{Output: []program.Line{{At: 3 * time.Second, Machine: "app-1", Stream: 1, Text: "late"}}, Ruling: ruling.Ruling{Failure: &ruling.Failure{}}}
+	o := &world.Outcome{Output: []linux.Line{{At: 3 * time.Second, Machine: "app-1", Stream: 1, Text: "late"}}, Ruling: ruling.Ruling{Failure: &ruling.Failure{}}}
 	o.Faults.Add(clock.Instant(2*clock.Second), 0, faults.Fault{Action: faults.Kill, Left: []faults.Target{{Node: "app-1"}}}, []string{"app-1"})
 	between := func(from, to clock.Duration) string {
 		var turn why.Turn

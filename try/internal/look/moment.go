@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/service/promise"
+	"trial/sim/service/promise"
 	"trial/try/internal/world"
 )
 

@@ -6,8 +6,8 @@ import (
 	"io"
 	"strings"
 
-	"trial/internal/program"
 	"trial/internal/secret"
+	"trial/sim/linux"
 )
 
 // redactedOutput passes on the output of a command without secrets. It waits for whole lines, because a program may write a
@@ -47,7 +47,7 @@ func (o *redactedOutput) pass(i int) {
 	if text, ok := strings.CutSuffix(line, "\r\n"); ok {
 		line = text + "\n"
 	}
-	if line != "" && !program.IsJavaGreeting(line) {
+	if line != "" && !linux.IsJavaGreeting(line) {
 		_, _ = io.WriteString(o.to[i], o.redaction.Text(line)) // as fmt.Print does
 	}
 }

@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"trial/internal/escape"
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
 	"trial/try/internal/ruling"
 	"trial/try/internal/stacks"
 	"trial/try/internal/world"
@@ -60,7 +60,7 @@ func StacksOf(w *world.World, machines []string, at time.Duration) (all Dumps) {
 	return all
 }
 
-func threadsOf(d supervisor.Dump, m *program.Machine) []stacks.Thread {
+func threadsOf(d supervisor.Dump, m *linux.Machine) []stacks.Thread {
 	switch d.Runtime {
 	case supervisor.Go:
 		return stacks.OfGo(d.Text)

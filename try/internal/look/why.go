@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/report/explain"
-	"trial/internal/report/why"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
+	"trial/sim/report/explain"
+	"trial/sim/report/why"
+	"trial/sim/service/promise"
 	"trial/try/internal/world"
 )
 

@@ -11,13 +11,13 @@ import (
 
 	"trial/internal/input"
 	"trial/internal/linsearch"
-	"trial/internal/program"
-	"trial/internal/service/coverage"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/report/verdict"
+	"trial/sim/service/coverage"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
@@ -46,7 +46,7 @@ func NewChecker(w *world.World) *Checker {
 const roundTrip = 50 * time.Microsecond
 
 // Printed reads a line of a program.
-func (c *Checker) Printed(l program.Line) {
+func (c *Checker) Printed(l linux.Line) {
 	if c.promise == nil || c.w.Over() {
 		return
 	}

@@ -12,12 +12,12 @@ import (
 	"trial/engine"
 	"trial/internal/linsearch"
 	"trial/internal/phrase"
-	"trial/internal/report/timeline"
-	"trial/internal/service/identity"
-	"trial/internal/service/ledger"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/linear"
+	"trial/sim/report/timeline"
+	"trial/sim/service/identity"
+	"trial/sim/service/ledger"
+	"trial/sim/service/promise"
 )
 
 // caller is the host that sim/linear gets with an operation. That package asks a host only for its node and its time.

@@ -12,5 +12,5 @@
 //   - a line that looks like an operation is either in the history or ends the run with an error; a missing result is a gap
 //   - each result that a failure calls possible has been checked against the history up to that operation
 //
-// Not here: the faults of a cluster (internal/service), guarantees about records and rows (try/internal/effect).
+// Not here: the faults of a cluster (sim/service), guarantees about records and rows (try/internal/effect).
 package operations

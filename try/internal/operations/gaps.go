@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
 )
 
 // A history can be linearizable only because it shows too little. The gaps here say what it lacks. One that is Closed in any run is not

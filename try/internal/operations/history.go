@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/program"
 	"trial/internal/xslices"
+	"trial/sim/linux"
 )
 
 // The values of "type" and "f" in a line. They are Jepsen's.
@@ -69,7 +69,7 @@ func (h *history) firstAt(at time.Duration) int {
 }
 
 // add parses a line of a program's output and appends it to the history. It returns nil for an ordinary log line.
-func (h *history) add(l program.Line) (*operation, error) {
+func (h *history) add(l linux.Line) (*operation, error) {
 	h.unanswered = nil
 	isOperation := strings.Contains(l.Text, "ype") && looksLikeOperation.MatchString(l.Text)
 	if !isOperation && !(h.IsClient(l.Machine) && looksLikeResult.MatchString(l.Text)) {
@@ -101,7 +101,7 @@ func (h *history) add(l program.Line) (*operation, error) {
 }
 
 // parse returns the type of a line, and its other fields as an operation.
-func parse(l program.Line) (kind string, o *operation, err error) {
+func parse(l linux.Line) (kind string, o *operation, err error) {
 	var fields struct {
 		Type, F             string
 		Process, Key, Value json.RawMessage

@@ -9,9 +9,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"trial/internal/program"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/service/promise"
 )
 
 // record reads lines, one a millisecond. A line that isn't JSON stands for "PROCESS TYPE F KEY [VALUE]".
@@ -26,7 +26,7 @@ func record(lines ...string) (*history, error) {
 			text, _ := json.Marshal(fields)
 			line = string(text)
 		}
-		if _, err := h.add(program.Line{At: time.Duration(i) * time.Millisecond, Machine: "client", Text: line}); err != nil {
+		if _, err := h.add(linux.Line{At: time.Duration(i) * time.Millisecond, Machine: "client", Text: line}); err != nil {
 			return nil, err
 		}
 	}

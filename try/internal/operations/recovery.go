@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
 )
 
 // A store may recover only in part: it never accepts a cas again, one key stays unavailable, or one instance refuses all writes.

@@ -20,13 +20,13 @@ import (
 	"trial/clock"
 	"trial/internal/escape"
 	"trial/internal/outdir"
-	"trial/internal/page"
-	"trial/internal/program"
-	"trial/internal/report/overview"
-	"trial/internal/report/timeline"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
+	"trial/sim/linux"
+	"trial/sim/page"
+	"trial/sim/report/timeline"
+	"trial/sim/report/verdict"
+	"trial/sim/service/overview"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
@@ -231,7 +231,7 @@ func Timeline(w *world.World, f *ruling.Failure, sent promise.Records, logs []*p
 }
 
 // pageOutput returns what the programs have printed. It hides the secrets before the page shortens the lines.
-func pageOutput(s *spec.Spec, output []program.Line) (lines []timeline.Printed) {
+func pageOutput(s *spec.Spec, output []linux.Line) (lines []timeline.Printed) {
 	for _, l := range output {
 		if l.Stream != 0 {
 			lines = append(lines, timeline.Printed{At: clock.Instant(l.At), Machine: l.Machine, Text: escape.Text(s.Hide(l.Text))})

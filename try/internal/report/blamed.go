@@ -8,11 +8,11 @@ import (
 	"regexp"
 	"slices"
 
-	"trial/internal/service/baseline"
-	"trial/internal/service/blame"
-	"trial/internal/service/identity"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/service/baseline"
+	"trial/sim/service/blame"
+	"trial/sim/service/identity"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 )
 

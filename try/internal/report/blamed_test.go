@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/service/blame"
-	"trial/internal/service/promise"
+	"trial/sim/service/blame"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 )
 

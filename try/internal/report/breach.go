@@ -1,9 +1,9 @@
 package report
 
 import (
-	"trial/internal/service/causes"
-	"trial/internal/service/identity"
-	"trial/internal/service/promise"
+	"trial/sim/service/causes"
+	"trial/sim/service/identity"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 )
 

@@ -10,10 +10,10 @@ import (
 
 	"trial/internal/escape"
 	"trial/internal/phrase"
-	"trial/internal/program"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/report/verdict"
+	"trial/sim/service/spec"
 )
 
 // Code says which parts of the user's code have run in any run of a trial. It counts the files that programs have loaded.
@@ -29,13 +29,13 @@ type Code struct {
 }
 
 // addCode completes the report of a pass with the coverage of its runs.
-func (r *Report) addCode(c program.Coverage) {
-	sources, files := NewSources(r.spec), map[string]program.FileCoverage{}
+func (r *Report) addCode(c linux.Coverage) {
+	sources, files := NewSources(r.spec), map[string]linux.FileCoverage{}
 	for _, v := range r.spec.Services {
 		for path, lines := range c[v.Name] {
 			name := cmp.Or(sources.Find(v.Name, path), path)
 			if files[name] == nil {
-				files[name] = program.FileCoverage{}
+				files[name] = linux.FileCoverage{}
 			}
 			files[name].Add(lines)
 		}
@@ -55,7 +55,7 @@ func (r *Report) noteUninstrumented() {
 	c, hasEnded := &r.coverage, r.Verdict != Stuck && r.Verdict != Interrupted
 	for _, v := range r.spec.Services {
 		files, wanted := c.code[v.Name]
-		leftOut := xslices.Filter(c.leftOut, func(x program.Uninstrumented) bool { return x.Service == v.Name })
+		leftOut := xslices.Filter(c.leftOut, func(x linux.Uninstrumented) bool { return x.Service == v.Name })
 		switch {
 		case len(leftOut) > 0:
 			r.noteLeftOut(v, leftOut)
@@ -76,13 +76,13 @@ func (r *Report) noteUninstrumented() {
 }
 
 // noteLeftOut adds one note for each reason.
-func (r *Report) noteLeftOut(v *spec.Service, all []program.Uninstrumented) {
+func (r *Report) noteLeftOut(v *spec.Service, all []linux.Uninstrumented) {
 	const mostNames = 3
 	sources := NewSources(r.spec)
 	for len(all) > 0 {
 		reason := all[0].Reason
-		hasReason := func(x program.Uninstrumented) bool { return x.Reason == reason }
-		names := xslices.Map(xslices.Filter(all, hasReason), func(x program.Uninstrumented) string { return cmp.Or(sources.Find(v.Name, x.Code), x.Code) })
+		hasReason := func(x linux.Uninstrumented) bool { return x.Reason == reason }
+		names := xslices.Map(xslices.Filter(all, hasReason), func(x linux.Uninstrumented) string { return cmp.Or(sources.Find(v.Name, x.Code), x.Code) })
 		verb := map[bool]string{true: "is", false: "are"}[len(names) == 1]
 		if more := len(names) - mostNames; more > 0 {
 			names = append(names[:mostNames], fmt.Sprint(more, " more"))
@@ -93,7 +93,7 @@ func (r *Report) noteLeftOut(v *spec.Service, all []program.Uninstrumented) {
 }
 
 // summarize returns the counts of some files, and their LCOV. It has each handler also as a branch, which tools show on a line that has run.
-func summarize(files map[string]program.FileCoverage) (*Code, []byte) {
+func summarize(files map[string]linux.FileCoverage) (*Code, []byte) {
 	var lcov bytes.Buffer
 	c, names, count := &Code{NeverRun: []string{}}, slices.Sorted(maps.Keys(files)), map[bool]int{true: 1}
 	for _, name := range names {
@@ -114,7 +114,7 @@ func summarize(files map[string]program.FileCoverage) (*Code, []byte) {
 				bypasses++
 			}
 			if l.Handler && !l.Handled {
-				c.NeverRun = append(c.NeverRun, fmt.Sprint(program.ShortestPath(name, names), ":", n))
+				c.NeverRun = append(c.NeverRun, fmt.Sprint(linux.ShortestPath(name, names), ":", n))
 			}
 		}
 		fmt.Fprintf(&lcov, "BRF:%d\nBRH:%d\nLF:%d\nLH:%d\nend_of_record\n",

@@ -3,11 +3,11 @@ package report
 import (
 	"testing"
 
-	"trial/internal/program"
+	"trial/sim/linux"
 )
 
 func TestAPassNamesTheHandlersThatNeverRan(t *testing.T) {
-	code, lcov := summarize(map[string]program.FileCoverage{
+	code, lcov := summarize(map[string]linux.FileCoverage{
 		"src/billing.py": {3: {Reached: true}, 41: {Handler: true}, 50: {Reached: true, Handler: true, Handled: true}},
 	})
 	match(t, code.text(), `^2 of 3 lines .* 1 of 2 error handlers .* never ran: billing.py:41$`)
@@ -27,6 +27,6 @@ func TestAFileOfAnImageIsTheClosestOneOfTheProject(t *testing.T) {
 }
 
 func TestALineThatHasRunHasATakenBranch(t *testing.T) {
-	_, lcov := summarize(map[string]program.FileCoverage{"app.js": {7: {Reached: true, Handler: true}}})
+	_, lcov := summarize(map[string]linux.FileCoverage{"app.js": {7: {Reached: true, Handler: true}}})
 	match(t, string(lcov), "DA:7,1\nBRDA:7,0,0,0\nBRDA:7,0,1,1\nBRF:2\nBRH:1\n")
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service/spec"
 )
 
 // Recurrence says whether a failure has occurred in another setting.

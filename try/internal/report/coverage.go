@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
-	"trial/internal/program"
-	"trial/internal/service/coverage"
-	"trial/internal/service/exits"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/linux/exits"
+	"trial/sim/report/verdict"
+	"trial/sim/service/coverage"
 	"trial/try/internal/debugger"
 	"trial/try/internal/load"
 	"trial/try/internal/world"
@@ -27,8 +27,8 @@ type omissions struct {
 	faults     int              // of the rounds that have begun
 	loads      []load.LoadCount // the most of any run that has passed
 	results    comparisons
-	code       program.Coverage
-	leftOut    []program.Uninstrumented
+	code       linux.Coverage
+	leftOut    []linux.Uninstrumented
 	hasRuntime bool                // a run has started a JVM, Node or Python
 	refused    []verdict.Shortfall // about a run without faults whose load was not all accepted
 }

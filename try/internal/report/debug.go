@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
+	"trial/sim/report/verdict"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/debugger"
 )
 

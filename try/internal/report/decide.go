@@ -5,13 +5,13 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
-	"trial/internal/report"
-	"trial/internal/service"
-	"trial/internal/service/coverage"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/coverage"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 )
 
 // LeaveUndone says that a part of the least work has not run to its end, so runs that have passed give no verdict. The text is a

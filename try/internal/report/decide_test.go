@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/verdict"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )

@@ -23,5 +23,5 @@
 // lines or 16 MiB, and 4,000 bytes per line. An artifact that can't be written never changes the verdict. Database
 // statements appear in an event history only if they contain a non-numeric id and the connection isn't encrypted.
 //
-// Not here: the story of a broken promise (internal/service/promise).
+// Not here: the story of a broken promise (sim/service/promise).
 package report

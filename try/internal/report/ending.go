@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"trial/internal/phrase"
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
-	"trial/internal/service/promise"
-	"trial/internal/service/text"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
+	"trial/sim/service/promise"
+	"trial/sim/service/text"
 )
 
 // Ending says why a run has not passed. It has no secrets.
@@ -40,7 +40,7 @@ const mostRefusals = 3
 // describeEnd says why a run has not passed. It returns the lines after the headline.
 func (r *Report) describeEnd(o *Run) (details string) {
 	var suspects []string
-	var endless *program.OutputError
+	var endless *linux.OutputError
 	switch f := o.Failure; {
 	case o.Interrupted:
 		r.Headline = fmt.Sprintf("%d of %s passed so far", r.RoundsPassed, phrase.Count(r.Rounds, "round"))
@@ -78,7 +78,7 @@ func (r *Report) describeEnd(o *Run) (details string) {
 		r.Promise, r.Should, suspects = f.Promise, f.Advice.Text, f.Suspect
 		r.InCode = append(findings(r.spec, f), r.InCode...)
 		if x := f.Excerpt; x.Machine != "" {
-			r.Output = lastLines(r.spec, xslices.Filter(o.Output, func(l program.Line) bool { return x.From <= l.At && l.At <= x.To }), x.Machine)
+			r.Output = lastLines(r.spec, xslices.Filter(o.Output, func(l linux.Line) bool { return x.From <= l.At && l.At <= x.To }), x.Machine)
 		} else if r.Verdict == Fail && o.Rounds == 0 && suspects == nil && !f.Traced() {
 			suspects = lastSpeaker(onTrial(r.spec, o.Output))
 		}

@@ -6,14 +6,14 @@ import (
 	"os"
 	"slices"
 
-	"trial/internal/program"
-	"trial/internal/report/overview"
-	"trial/internal/report/timeline"
-	"trial/internal/service"
-	"trial/internal/service/coverage"
-	"trial/internal/service/exits"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/linux/exits"
+	"trial/sim/report/timeline"
+	"trial/sim/service"
+	"trial/sim/service/coverage"
+	"trial/sim/service/overview"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 )
 
@@ -152,11 +152,11 @@ func (r *Report) wholeEvidence() *overview.Evidence {
 }
 
 // noteHandlers keeps the source of the handlers that have not run.
-func (r *Report) noteHandlers(sources *Sources, files map[string]program.FileCoverage) {
+func (r *Report) noteHandlers(sources *Sources, files map[string]linux.FileCoverage) {
 	const most = 1000
 	names := slices.Sorted(maps.Keys(files))
 	for _, name := range names {
-		lines, short := sources.lines(name), program.ShortestPath(name, names)
+		lines, short := sources.lines(name), linux.ShortestPath(name, names)
 		for _, n := range slices.Sorted(maps.Keys(files[name])) {
 			if l := files[name][n]; !l.Handler || l.Handled || n > len(lines) || len(r.evidence.Handlers) == most {
 				continue

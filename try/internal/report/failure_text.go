@@ -8,11 +8,11 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
-	"trial/internal/report"
-	"trial/internal/service"
-	"trial/internal/service/blame"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/report"
+	"trial/sim/service"
+	"trial/sim/service/blame"
+	"trial/sim/service/promise"
 )
 
 // A short report of a failure has at most so many lines of output, and bytes in each of these.

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/service"
-	"trial/internal/service/causes"
-	"trial/internal/service/promise"
-	"trial/internal/verdict"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/causes"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )

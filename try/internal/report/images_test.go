@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
+	"trial/sim/report/verdict"
+	"trial/sim/service/spec"
 )
 
 func TestADoubtAboutAnImageMakesAPassIncomplete(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/escape"
-	"trial/internal/service"
+	"trial/sim/service"
 )
 
 // WriteJUnit writes the report as JUnit XML, with a case for each promise. A failure ends the trial, so the other promises are skipped.

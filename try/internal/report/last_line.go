@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"trial/internal/phrase"
-	"trial/internal/report"
-	"trial/internal/service"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/report"
+	"trial/sim/service"
+	"trial/sim/service/spec"
 )
 
 // End says that the report is that of a whole trial, which has taken so long. Its text then ends with the verdict.

@@ -9,10 +9,10 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/secret"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/look"
 )
 

@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"trial/internal/phrase"
-	"trial/internal/report"
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/search"
 	"trial/internal/xslices"
+	"trial/sim/report"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/search"
 )
 
 // Memory is the part of a report about earlier trials, and about the limits of this one.

@@ -8,23 +8,23 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/report"
-	"trial/internal/report/overview"
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/exits"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/internal/yamlfile"
+	"trial/sim/linux"
+	"trial/sim/linux/exits"
+	"trial/sim/report"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/overview"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
 )
 
 // Merge returns the report of a whole trial from those of its shards, as JSON has them. problems are sentences about shards that are
 // missing or unfit; with any, the trial cannot pass. The result has no spec.
 func Merge(shards []*Report, problems []string, verbose bool) *Report {
-	r := &Report{Verdict: Pass, options: Options{Verbose: verbose}, took: new(time.Duration), lines: map[string]program.FileCoverage{},
+	r := &Report{Verdict: Pass, options: Options{Verbose: verbose}, took: new(time.Duration), lines: map[string]linux.FileCoverage{},
 		Harms: map[string]promise.Harm{}, causes: map[string]cause{}}
 	for _, s := range shards {
 		s.readNotes()
@@ -162,7 +162,7 @@ func (r *Report) mergeCoverage(s *Report) {
 	r.coverage.exits.Merge(s.Exits)
 	for name, lines := range v.Lines {
 		if r.lines[name] == nil {
-			r.lines[name] = program.FileCoverage{}
+			r.lines[name] = linux.FileCoverage{}
 		}
 		r.lines[name].Add(lines.unpack())
 	}

@@ -5,15 +5,15 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/program"
-	"trial/internal/service"
-	"trial/internal/service/exits"
+	"trial/sim/linux"
+	"trial/sim/linux/exits"
+	"trial/sim/service"
 )
 
 func TestShardsShareTheirWarningsAndAddUpTheirCounts(t *testing.T) {
 	shard := func(handled int, warning string) *Report {
-		lines := program.FileCoverage{1: {Handler: true}, 2: {Handler: true}, 3: {Handler: true}}
-		lines[handled] = program.LineCoverage{Handler: true, Handled: true}
+		lines := linux.FileCoverage{1: {Handler: true}, 2: {Handler: true}, 3: {Handler: true}}
+		lines[handled] = linux.LineCoverage{Handler: true, Handled: true}
 		r := &Report{Verdict: Pass}
 		r.Part = &Part{Values: partValues{Lines: map[string]packedLines{"a.py": pack(lines)}, Repairs: map[int]exits.Warning{0: {Kind: exits.Crash, Headline: warning}}}}
 		r.noteExits(exits.Tally{{Service: "app", Cause: exits.Cause{Error: "KeyError"}, Times: handled}})

@@ -8,12 +8,12 @@ import (
 	"strings"
 
 	"trial/internal/escape"
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/exits"
-	"trial/internal/service/promise"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/linux/exits"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/promise"
 )
 
 // Offer has the commands that add a mistake to the file of the trial.

@@ -6,12 +6,12 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
-	"trial/internal/program"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/service/spec"
 )
 
-func lastSpeaker(output []program.Line) []string {
+func lastSpeaker(output []linux.Line) []string {
 	for _, l := range slices.Backward(output) {
 		if l.Stream != 0 {
 			return []string{l.Machine}
@@ -21,14 +21,14 @@ func lastSpeaker(output []program.Line) []string {
 }
 
 // onTrial returns the output without that of dependencies.
-func onTrial(s *spec.Spec, output []program.Line) []program.Line {
+func onTrial(s *spec.Spec, output []linux.Line) []linux.Line {
 	var dependencies []string
 	for _, v := range s.Services {
 		if v.Single {
 			dependencies = append(dependencies, v.Machines()...)
 		}
 	}
-	return xslices.Filter(output, func(l program.Line) bool { return !slices.Contains(dependencies, l.Machine) })
+	return xslices.Filter(output, func(l linux.Line) bool { return !slices.Contains(dependencies, l.Machine) })
 }
 
 // A report has shownLines of a machine, each with at most shownBytes.
@@ -38,8 +38,8 @@ const shownLines, shownBytes = 15, 1000
 var stackFrame = regexp.MustCompile(`^\s+(at \S|\.\.\. \d+ )`)
 
 // lastLines returns the end of a machine's output, with its last warning. Of a stack trace it has only the first line.
-func lastLines(s *spec.Spec, output []program.Line, machine string) []string {
-	var lines []program.Line
+func lastLines(s *spec.Spec, output []linux.Line, machine string) []string {
+	var lines []linux.Line
 	inTrace := false
 	for _, l := range output {
 		if l.Machine != machine {
@@ -51,7 +51,7 @@ func lastLines(s *spec.Spec, output []program.Line, machine string) []string {
 		}
 		inTrace = frame
 	}
-	return xslices.Map(phrase.LastLines(lines, shownLines, func(l program.Line) string { return l.Text }), func(l program.Line) string {
+	return xslices.Map(phrase.LastLines(lines, shownLines, func(l linux.Line) string { return l.Text }), func(l linux.Line) string {
 		l.Text = s.Hide(l.Text)
 		if len(l.Text) > shownBytes {
 			l.Text = strings.ToValidUTF8(l.Text[:shownBytes], "") + "..."

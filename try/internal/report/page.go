@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"trial/internal/outdir"
-	"trial/internal/report/overview"
-	"trial/internal/report/timeline"
-	"trial/internal/service"
-	"trial/internal/service/search"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/timeline"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/overview"
+	"trial/sim/service/search"
 )
 
 // WritePage writes the page of a report that has its final verdict, beside the other files. A test always has a folder for it.

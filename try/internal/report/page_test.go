@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/page"
-	"trial/internal/report/overview"
-	"trial/internal/service/exits"
-	"trial/internal/testkit/pagetest"
+	"trial/sim/linux/exits"
+	"trial/sim/page"
+	"trial/sim/service/overview"
+	"trial/sim/testkit/pagetest"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/coverage"
-	"trial/internal/service/digest"
-	"trial/internal/service/exits"
-	"trial/internal/verdict"
+	"trial/sim/linux"
+	"trial/sim/linux/exits"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/coverage"
+	"trial/sim/service/digest"
 )
 
 // Part identifies a shard.
@@ -50,11 +50,11 @@ type partValues struct {
 // packedLines is the coverage of a file with a bit for each flag, so that the report of a large service stays small.
 type packedLines map[int]int
 
-func flagsOf(l *program.LineCoverage) []*bool {
+func flagsOf(l *linux.LineCoverage) []*bool {
 	return []*bool{&l.Reached, &l.Handler, &l.Handled, &l.Guards}
 }
 
-func pack(lines program.FileCoverage) packedLines {
+func pack(lines linux.FileCoverage) packedLines {
 	packed := packedLines{}
 	for n, l := range lines {
 		bits := 0
@@ -68,10 +68,10 @@ func pack(lines program.FileCoverage) packedLines {
 	return packed
 }
 
-func (p packedLines) unpack() program.FileCoverage {
-	lines := program.FileCoverage{}
+func (p packedLines) unpack() linux.FileCoverage {
+	lines := linux.FileCoverage{}
 	for n, bits := range p {
-		var l program.LineCoverage
+		var l linux.LineCoverage
 		for i, flag := range flagsOf(&l) {
 			*flag = bits&(1<<i) != 0
 		}

@@ -4,13 +4,13 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/service"
-	"trial/internal/service/coverage"
-	"trial/internal/service/exits"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
+	"trial/sim/linux"
+	"trial/sim/linux/exits"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/coverage"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
 	"trial/try/internal/result"
@@ -32,8 +32,8 @@ type PassedRun struct {
 	Gaps            []verdict.Shortfall
 	Account         []passedRound
 	Checks          map[string]int64
-	Code            program.Coverage
-	Uninstrumented  []program.Uninstrumented
+	Code            linux.Coverage
+	Uninstrumented  []linux.Uninstrumented
 	Load            load.Totals
 	Effects         effect.Totals
 	Result          result.Comparison

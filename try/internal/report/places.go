@@ -11,13 +11,13 @@ import (
 	"strings"
 
 	"trial/internal/escape"
-	"trial/internal/program"
-	"trial/internal/report/timeline"
 	"trial/internal/secret"
-	"trial/internal/service/blame"
-	"trial/internal/service/spec"
 	"trial/internal/textfile"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/report/timeline"
+	"trial/sim/service/blame"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 )
 
@@ -154,7 +154,7 @@ func (x *Sources) project(f ruling.Finding) (p blame.Project) {
 
 // place adds the source to a line. The file of the machine has priority, because an image may be older than the project.
 func (x *Sources) place(f ruling.Finding, at blame.Place) Place {
-	p := Place{File: at.Path, Line: at.Line, Function: at.Function, Role: at.Role, short: program.ShortestPath(at.Path, f.Files)}
+	p := Place{File: at.Path, Line: at.Line, Function: at.Function, Role: at.Role, short: linux.ShortestPath(at.Path, f.Files)}
 	file := at.Path
 	if at.Role == blame.Setting || f.FromSource { // its path is a result of Find
 		p.short = filepath.Base(file)

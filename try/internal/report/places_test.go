@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/program"
-	"trial/internal/service/blame"
+	"trial/sim/linux"
+	"trial/sim/service/blame"
 	"trial/try/internal/ruling"
 )
 
@@ -18,7 +18,7 @@ func TestAPlaceHasItsSourceWithoutSecrets(t *testing.T) {
 	if err := os.WriteFile(file, []byte(source), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	found := blame.Finding{Text: "it came from", Places: []blame.Place{{CodeFrame: program.CodeFrame{Path: file, Line: 3, Function: "f"}, Role: blame.Commit}}}
+	found := blame.Finding{Text: "it came from", Places: []blame.Place{{CodeFrame: linux.CodeFrame{Path: file, Line: 3, Function: "f"}, Role: blame.Commit}}}
 	f := &ruling.Failure{InCode: []ruling.Finding{{Finding: found, Service: "app"}}}
 	r.Headline, r.InCode = "lost", findings(r.spec, f)
 	const want = "::error file=a%2Cb.py,line=3,title=Trial%3A commit::lost%0A  code: it came from%0A    a,b.py:3 in f: commit(100%25)"

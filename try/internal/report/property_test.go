@@ -13,12 +13,12 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/service"
-	"trial/internal/service/coverage"
-	"trial/internal/service/promise"
-	"trial/internal/service/sequence"
-	"trial/internal/service/spec"
 	"trial/sim/cluster/run"
+	"trial/sim/service"
+	"trial/sim/service/coverage"
+	"trial/sim/service/promise"
+	"trial/sim/service/sequence"
+	"trial/sim/service/spec"
 	"trial/try/internal/checker"
 	"trial/try/internal/ruling"
 )

@@ -13,12 +13,12 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/program/supervisor"
-	"trial/internal/service/digest"
-	"trial/internal/service/spec"
 	"trial/internal/textfile"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/linux/supervisor"
+	"trial/sim/report/verdict"
+	"trial/sim/service/digest"
+	"trial/sim/service/spec"
 )
 
 // Record has what a run depended on, so that a replay can say what differs.

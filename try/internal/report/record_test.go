@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/page"
-	"trial/internal/service/spec"
+	"trial/sim/page"
+	"trial/sim/service/spec"
 	"trial/try/internal/world"
 )
 

@@ -4,13 +4,13 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/report"
-	"trial/internal/service/exits"
-	"trial/internal/service/identity"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/linux/exits"
+	"trial/sim/report"
+	"trial/sim/report/verdict"
+	"trial/sim/service/identity"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
 )
 
 // writeFailed is the code of the notes about a file that Trial could not write.

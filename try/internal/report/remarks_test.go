@@ -7,13 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/report"
-	"trial/internal/service"
-	"trial/internal/service/exits"
-	"trial/internal/service/promise"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/linux/exits"
+	"trial/sim/report"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
@@ -117,20 +117,20 @@ func TestEachTrialEndsWithItsVerdict(t *testing.T) {
 func TestAnUninstrumentedServiceHasANoteThatFitsItsRuntime(t *testing.T) {
 	for file, advice := range map[string]string{"/srv/billing": "go run", "/usr/bin/python3": "--code"} {
 		r := sketch(t, "none")
-		concluded(t, r, ended(world.Outcome{Code: program.Coverage{"app": nil}, Files: []string{file}}))
+		concluded(t, r, ended(world.Outcome{Code: linux.Coverage{"app": nil}, Files: []string{file}}))
 		match(t, r.Text(), "is not instrumented.*"+advice)
 	}
 }
 
 func TestUninstrumentedCodeHasOneNoteInPassesAndFailures(t *testing.T) {
 	const large = "it is larger than 1 MB"
-	for want, leftOut := range map[string][]program.Uninstrumented{
+	for want, leftOut := range map[string][]linux.Uninstrumented{
 		"app is not instrumented: it loaded no code":        nil,
 		"app: a.js is not instrumented: " + large:           {{Service: "app", Code: "a.js", Reason: large}},
 		"app: a.js and b.js are not instrumented: " + large: {{Service: "app", Code: "a.js", Reason: large}, {Service: "app", Code: "b.js", Reason: large}},
 	} {
 		for _, failure := range []*ruling.Failure{nil, {}} {
-			r, o := sketch(t, "none"), world.Outcome{Code: program.Coverage{"app": nil}, Files: []string{"/usr/bin/node"}, Uninstrumented: leftOut}
+			r, o := sketch(t, "none"), world.Outcome{Code: linux.Coverage{"app": nil}, Files: []string{"/usr/bin/node"}, Uninstrumented: leftOut}
 			first := ended(o)
 			o.Failure = failure
 			concluded(t, r, first, ended(o))

@@ -11,19 +11,19 @@ import (
 
 	"trial/internal/input"
 	"trial/internal/phrase"
-	"trial/internal/program"
-	"trial/internal/report/overview"
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/coverage"
-	"trial/internal/service/digest"
-	"trial/internal/service/exits"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
 	clusterrun "trial/sim/cluster/run"
+	"trial/sim/linux"
+	"trial/sim/linux/exits"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/coverage"
+	"trial/sim/service/digest"
+	"trial/sim/service/overview"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
@@ -164,7 +164,7 @@ type Report struct {
 	columns              int              // see ForTerminal
 	repairs              exits.Told
 	lcov                 []byte
-	lines                map[string]program.FileCoverage
+	lines                map[string]linux.FileCoverage
 	replay               *Line          // the value of Replay
 	look, debug, confirm []Flag         // what their commands add to it
 	saved                bool           // its record has that line
@@ -176,7 +176,7 @@ type Report struct {
 // Options say how a trial has run, and what its report writes.
 type Options struct {
 	RealTime bool
-	// NoShortcuts gives each wait its exact length; see program.NoShortcuts.
+	// NoShortcuts gives each wait its exact length; see linux.NoShortcuts.
 	NoShortcuts bool
 	// Verbose makes Text print all details and commands.
 	Verbose bool

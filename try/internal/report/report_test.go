@@ -15,14 +15,14 @@ import (
 
 	"trial/internal/escape"
 	"trial/internal/input"
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
-	"trial/internal/service"
-	"trial/internal/service/coverage"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/coverage"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
 	"trial/try/internal/ruling"
@@ -126,7 +126,7 @@ func wantGap(t *testing.T, r *Report, code, subject string) {
 
 func TestEachEndOfARunHasItsVerdict(t *testing.T) {
 	refusals := []supervisor.Refusal{{Machine: "db", Program: "mysqld", What: "the system call io_setup"}}
-	output := []program.Line{{Machine: "db", Stream: 2, Text: "no AIO"}, {Machine: "app-1", Stream: 1, Text: "starting"}}
+	output := []linux.Line{{Machine: "db", Stream: 2, Text: "no AIO"}, {Machine: "app-1", Stream: 1, Text: "starting"}}
 	for _, c := range []struct {
 		o           world.Outcome
 		verdict     Verdict
@@ -142,7 +142,7 @@ func TestEachEndOfARunHasItsVerdict(t *testing.T) {
 		{world.Outcome{Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: promise.Failure{Headline: "app-1 ends"}, Refusals: refusals}}}, Stuck,
 			"^STUCK: [^\n]*no verdict[^\n]*mysqld has asked for the system call io_setup.*after that: app-1 ends.*no AIO", "error: [^\n]*io_setup"},
 		{world.Outcome{Ruling: ruling.Ruling{Err: errors.New("it spins")}}, Stuck, "^STUCK: it spins.*starting", "error: it spins"},
-		{world.Outcome{Ruling: ruling.Ruling{Err: &program.OutputError{Machine: "db", Limit: "1 line"}}}, Stuck, "^STUCK: db [^\n]* 1 line.*no AIO", "error: db [^\n]* 1 line"},
+		{world.Outcome{Ruling: ruling.Ruling{Err: &linux.OutputError{Machine: "db", Limit: "1 line"}}}, Stuck, "^STUCK: db [^\n]* 1 line.*no AIO", "error: db [^\n]* 1 line"},
 		{world.Outcome{Rounds: 1, Passed: 1, Interrupted: true, Where: "round 2", Busy: "db"}, Interrupted,
 			"^INTERRUPTED: 1 of 4 rounds.*round 2.*starting.*no AIO", "error: interrupted: 1 of 4 rounds"},
 	} {
@@ -246,9 +246,9 @@ func TestEachNoteBelongsToItsRun(t *testing.T) {
 }
 
 func TestTheEndOfTheOutputKeepsTheMessageOfAnException(t *testing.T) {
-	output := []program.Line{{Machine: "a", Text: "old"}, {Machine: "a", Text: "Exception: " + strings.Repeat("x", 2*shownBytes)}}
+	output := []linux.Line{{Machine: "a", Text: "old"}, {Machine: "a", Text: "Exception: " + strings.Repeat("x", 2*shownBytes)}}
 	for range 2 * shownLines {
-		output = append(output, program.Line{Machine: "a", Text: "\tat Main.run"}, program.Line{Machine: "b", Text: "other"})
+		output = append(output, linux.Line{Machine: "a", Text: "\tat Main.run"}, linux.Line{Machine: "b", Text: "other"})
 	}
 	if got := lastLines(&spec.Spec{}, output, "a"); len(got) != 3 || !strings.Contains(got[1], "Exception") || len(got[1]) > shownBytes+30 {
 		t.Errorf("%q", got)
@@ -256,9 +256,9 @@ func TestTheEndOfTheOutputKeepsTheMessageOfAnException(t *testing.T) {
 }
 
 func TestTheEndOfTheOutputKeepsTheLastWarning(t *testing.T) {
-	output := []program.Line{{Machine: "a", Stream: 2, Text: "WARN: too many unacknowledged records"}}
+	output := []linux.Line{{Machine: "a", Stream: 2, Text: "WARN: too many unacknowledged records"}}
 	for part := range 2 * shownLines {
-		output = append(output, program.Line{Machine: "a", Stream: 2, Text: "INFO: closing part " + strings.Repeat("x", part)})
+		output = append(output, linux.Line{Machine: "a", Stream: 2, Text: "INFO: closing part " + strings.Repeat("x", part)})
 	}
 	if got := shortOutput(lastLines(&spec.Spec{}, output, "a")); len(got) != mostOutput || !strings.Contains(got[0], "WARN") {
 		t.Errorf("%q", got)
@@ -271,7 +271,7 @@ func TestWhichRunsLeaveTheirOutput(t *testing.T) {
 		keep, saved bool
 	}{{world.Outcome{}, false, false}, {world.Outcome{}, true, true}, {world.Outcome{Interrupted: true}, false, true}, {world.Outcome{Ruling: ruling.Ruling{Failure: &ruling.Failure{}}}, false, true}} {
 		tr := sketch(t, "none")
-		tr.options.Artifacts, tr.options.KeepOutput, c.o.Output = t.TempDir(), c.keep, []program.Line{{Machine: "app-1", Stream: 1, Text: "\x1b[31mready"}}
+		tr.options.Artifacts, tr.options.KeepOutput, c.o.Output = t.TempDir(), c.keep, []linux.Line{{Machine: "app-1", Stream: 1, Text: "\x1b[31mready"}}
 		rep, _ := concluded(t, tr, ended(c.o))
 		text, _ := os.ReadFile(rep.Artifacts["output"])
 		if saved := strings.HasSuffix(string(text), "app-1 | \\u001b[31mready\n"); saved != c.saved || (rep.Artifacts["run"] != "") != c.o.Failed() {

@@ -9,9 +9,9 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/phrase"
-	"trial/internal/report"
-	"trial/internal/service/baseline"
 	"trial/internal/xslices"
+	"trial/sim/report"
+	"trial/sim/service/baseline"
 )
 
 // Text returns the report for people: the verdict, one line for each finding, and what to do next.

@@ -5,10 +5,10 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
-	"trial/internal/service/compare"
-	"trial/internal/service/coverage"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service/compare"
+	"trial/sim/service/coverage"
+	"trial/sim/service/spec"
 	"trial/try/internal/result"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service/spec"
 )
 
 // SavedLine is a replay line in a Record, without what may be a secret. A short command gives that again.

@@ -1,10 +1,10 @@
 package report
 
 import (
-	"trial/internal/service"
-	"trial/internal/service/coverage"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/coverage"
 )
 
 // LeaveOut makes a pass incomplete, because something was asked for and not tried.

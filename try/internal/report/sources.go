@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/service/spec"
+	"trial/sim/service/spec"
 )
 
 // Sources finds the files of the project that the programs have run.

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/service/baseline"
-	"trial/internal/service/coverage"
-	"trial/internal/service/digest"
-	"trial/internal/service/exits"
-	"trial/internal/service/search"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/linux/exits"
+	"trial/sim/report/verdict"
+	"trial/sim/service/baseline"
+	"trial/sim/service/coverage"
+	"trial/sim/service/digest"
+	"trial/sim/service/search"
 )
 
 // Upgrade converts the report of a shard that an earlier release wrote. No other code knows of their formats.

@@ -6,15 +6,15 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/report"
-	"trial/internal/report/overview"
-	"trial/internal/service"
-	"trial/internal/service/blame"
-	"trial/internal/service/exits"
-	"trial/internal/service/identity"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
 	"trial/internal/xslices"
+	"trial/sim/linux/exits"
+	"trial/sim/report"
+	"trial/sim/service"
+	"trial/sim/service/blame"
+	"trial/sim/service/identity"
+	"trial/sim/service/overview"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
 	"trial/try/internal/ruling"
 )
 

@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"trial/internal/service/compare"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service/compare"
+	"trial/sim/service/spec"
 	"trial/try/internal/load"
 )
 

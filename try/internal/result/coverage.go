@@ -1,6 +1,6 @@
 package result
 
-import "trial/internal/service/compare"
+import "trial/sim/service/compare"
 
 // Comparison says which parts of the result of a run were compared.
 type Comparison struct {

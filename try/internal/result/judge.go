@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/service/compare"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
+	"trial/sim/service/compare"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/checker"
 )
 

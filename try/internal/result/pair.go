@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service/spec"
 	"trial/try/internal/load"
 )
 

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/program"
-	"trial/internal/service/compare"
-	"trial/internal/service/ledger"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/report/verdict"
+	"trial/sim/service/compare"
+	"trial/sim/service/ledger"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/stores"
 )
 
@@ -47,14 +47,14 @@ func (c *Reader) unknownStores(p *spec.Promise) (gaps []verdict.Shortfall) {
 	told := &c.Comparison
 	for _, v := range c.w.Spec.Services {
 		machines := c.w.Services[v.Name].Machines()
-		isRead := slices.ContainsFunc(machines, func(m *program.Machine) bool { return c.stores[m.Name()] != nil })
+		isRead := slices.ContainsFunc(machines, func(m *linux.Machine) bool { return c.stores[m.Name()] != nil })
 		switch {
 		case isRead || v.Job || p.On == v.Name || slices.Contains(p.Rules.Ignore, v.Name):
 		case v.IsStore():
 			gaps = append(gaps, unreadDatabase(v.Name, "Trial has no reader for it; same-result takes one with rows: and on:"))
 		case v.Single:
 			told.Unknown = xslices.AppendNew(told.Unknown, "what "+v.Name+" stores")
-		case slices.ContainsFunc(machines, func(m *program.Machine) bool { return m.VolumeUse().Writes > 0 }):
+		case slices.ContainsFunc(machines, func(m *linux.Machine) bool { return m.VolumeUse().Writes > 0 }):
 			told.Unknown = xslices.AppendNew(told.Unknown, "the files of "+v.Name)
 		}
 	}
@@ -66,7 +66,7 @@ type replicatedError struct{}
 
 func (replicatedError) Error() string { return "each of its replicas has its own" }
 
-func (c *Reader) readTablesOn(m *program.Machine) error {
+func (c *Reader) readTablesOn(m *linux.Machine) error {
 	service := m.Service.Name
 	if p := c.w.Spec.SameResult(); p != nil && p.Rows != nil && p.On == service {
 		lines, err := c.w.OutputOf(m, c.w.Spec.Expand(m, p.Rows))
@@ -122,7 +122,7 @@ func (x reading) gaps(p *spec.Promise) (list []verdict.Shortfall) {
 func (c *Reader) readResult() reading {
 	c.readTables()
 	o, all := &c.effects.Outputs, compare.Result{}
-	mask := &compare.Mask{Epoch: c.w.Epoch, Machines: xslices.Map(c.w.Machines, (*program.Machine).Name)}
+	mask := &compare.Mask{Epoch: c.w.Epoch, Machines: xslices.Map(c.w.Machines, (*linux.Machine).Name)}
 	add := func(kind compare.Kind, name string, row compare.Row) {
 		p := compare.Part{Kind: kind, Name: name}
 		all[p] = append(all[p], row)

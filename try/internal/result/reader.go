@@ -3,8 +3,8 @@ package result
 import (
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
 	"trial/try/internal/ruling"

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/service/compare"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service/compare"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
 	"trial/try/internal/ruling"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/service/promise"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )

@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/service"
-	"trial/internal/service/compare"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
+	"trial/sim/service"
+	"trial/sim/service/compare"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/load"
 	"trial/try/internal/world"
 )

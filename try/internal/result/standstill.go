@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service/compare"
-	"trial/internal/service/ledger"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
-	"trial/internal/wiretap"
+	"trial/checks/wiretap"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service/compare"
+	"trial/sim/service/ledger"
+	"trial/sim/service/spec"
 	"trial/try/internal/effect"
 )
 

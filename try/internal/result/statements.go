@@ -5,10 +5,10 @@ import (
 	"maps"
 	"slices"
 
-	"trial/internal/service/coverage"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service/coverage"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/checker"
 	"trial/try/internal/effect"
 	"trial/try/internal/ruling"

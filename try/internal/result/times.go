@@ -5,8 +5,8 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/service"
 	"trial/internal/xslices"
+	"trial/sim/service"
 	"trial/try/internal/load"
 )
 

@@ -5,15 +5,15 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/program/supervisor"
-	"trial/internal/report/timeline"
-	"trial/internal/service"
-	"trial/internal/service/blame"
-	"trial/internal/service/coverage"
-	"trial/internal/service/known"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/linux/supervisor"
+	"trial/sim/report/timeline"
+	"trial/sim/service"
+	"trial/sim/service/blame"
+	"trial/sim/service/coverage"
+	"trial/sim/service/known"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 )
 
 // Failure is a broken promise, a violated rule, or a service that does not work.
@@ -128,7 +128,7 @@ func (f *Failure) Recognize(w *promise.Witness, replicas []known.Replica) {
 	}
 }
 
-// Breaks implements the Failure of internal/service/coverage.
+// Breaks implements the Failure of sim/service/coverage.
 func (f *Failure) Breaks() (promise string, round int) { return f.Promise, f.Round }
 
 // OfSimulation reports whether the simulation has failed or has refused a call, so that there is no verdict about the service.

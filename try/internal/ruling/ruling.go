@@ -1,11 +1,11 @@
 package ruling
 
 import (
-	"trial/internal/service/coverage"
-	"trial/internal/service/spec"
+	"trial/sim/service/coverage"
+	"trial/sim/service/spec"
 )
 
-// The types of internal/service/coverage for a trial.
+// The types of sim/service/coverage for a trial.
 type (
 	Ruling  = coverage.Ruling[*Failure]
 	Account = coverage.Account[*Failure]

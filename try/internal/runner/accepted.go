@@ -3,12 +3,12 @@ package runner
 import (
 	"slices"
 
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/coverage"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/coverage"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/report"
 	"trial/try/internal/ruling"
 )

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"slices"
 
-	"trial/internal/service/rounds"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
+	"trial/sim/report/verdict"
+	"trial/sim/service/rounds"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/report"
 )
 

@@ -1,10 +1,10 @@
 package runner
 
 import (
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
-	"trial/internal/service"
-	"trial/internal/service/search"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
+	"trial/sim/service"
+	"trial/sim/service/search"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
@@ -29,7 +29,7 @@ type attempt struct {
 	depicts *ruling.Failure
 
 	detour   *world.Detour
-	debugger program.Debugger // it needs a cold run
+	debugger linux.Debugger // it needs a cold run
 	trace    func(supervisor.Event)
 	onRound  func() // is called after each round that has passed
 	onVoid   func() // is called before a branch is repeated cold
@@ -49,7 +49,7 @@ type aids int
 
 const (
 	agents        aids = 1 << iota // they watch the code
-	shortcuts                      // see program.AllShortcuts
+	shortcuts                      // see linux.AllShortcuts
 	fixedPaths                     // see supervisor.FixedPaths
 	longFirstWait                  // see world.Waiting.ShortFirstWait
 )

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"trial/internal/program/supervisor"
 	"trial/internal/xslices"
+	"trial/sim/linux/supervisor"
 )
 
 // beginning has what a run depends on before its first round, beside the spec.

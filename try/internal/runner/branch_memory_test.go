@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"trial/internal/testkit/sweep"
+	"trial/sim/testkit/sweep"
 )
 
 // kilobytes returns a field of a file in /proc.

@@ -4,15 +4,15 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 )
 
 // tickingTrial has a service that starts processes, and one round with a kill.
 func tickingTrial(t *testing.T, o Options) (*trial, attempt) {
-	if why := program.VirtualTime(); why != nil {
+	if why := linux.VirtualTime(); why != nil {
 		t.Skip(why)
 	}
 	described := &spec.Spec{Dir: t.TempDir(), Faults: "1s kill app-1 for 1s", Topics: []spec.Topic{{Name: "orders", Partitions: 1}},

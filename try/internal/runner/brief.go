@@ -6,9 +6,9 @@ import (
 
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/service"
-	"trial/internal/service/rounds"
-	"trial/internal/service/spec"
+	"trial/sim/service"
+	"trial/sim/service/rounds"
+	"trial/sim/service/spec"
 	"trial/try/internal/load"
 )
 

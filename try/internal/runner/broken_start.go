@@ -7,10 +7,10 @@ import (
 	"regexp"
 	"slices"
 
-	"trial/internal/program"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
+	"trial/sim/linux"
+	"trial/sim/report/verdict"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/report"
 )
 
@@ -19,7 +19,7 @@ import (
 func (t *trial) unaidedIfBroken(ctx context.Context, play func() outcome) outcome {
 	o := play()
 	isWatched, isMoved := len(o.Code) > 0, o.Verdict() == report.Broken && t.movesPaths()
-	_, agentFailed := errors.AsType[*program.AgentError](o.Err)
+	_, agentFailed := errors.AsType[*linux.AgentError](o.Err)
 	if v := o.Verdict(); v != report.Broken && v != report.Stuck || o.Rounds > 0 || !isWatched && !isMoved || agentFailed || ctx.Err() != nil {
 		return o
 	}

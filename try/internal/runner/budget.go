@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"trial/internal/service/search"
+	"trial/sim/service/search"
 )
 
 // withinBudget returns a context that ends early enough for the report.

@@ -15,10 +15,10 @@ import (
 	"time"
 
 	"trial/internal/atomicfile"
-	"trial/internal/kafkadist"
-	"trial/internal/program/supervisor"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
+	"trial/sim/kafkadist"
+	"trial/sim/linux/supervisor"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/report"
 	"trial/try/internal/world"
 )

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/service/spec"
+	"trial/sim/service/spec"
 	"trial/try/internal/world"
 )
 

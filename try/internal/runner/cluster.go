@@ -5,11 +5,11 @@ import (
 	"time"
 
 	"trial/internal/phrase"
-	"trial/internal/service"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 )
 

@@ -5,10 +5,10 @@ import (
 	"fmt"
 
 	"trial/internal/phrase"
-	"trial/internal/service"
-	"trial/internal/service/search"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/search"
 	"trial/try/internal/report"
 )
 

@@ -3,11 +3,11 @@ package runner
 import (
 	"context"
 
-	"trial/internal/service"
-	"trial/internal/service/rounds"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/rounds"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/report"
 )
 

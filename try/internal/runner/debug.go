@@ -9,11 +9,11 @@ import (
 
 	"trial/internal/input"
 	"trial/internal/phrase"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/debugger"
 	"trial/try/internal/report"
 )

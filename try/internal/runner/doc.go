@@ -52,6 +52,6 @@
 // Progress goes to standard error, at least once a minute. SIGINT, SIGTERM and SIGHUP end a test within three seconds,
 // with its verdict if that is known. Until there is a result, the JUnit file holds one case with an error.
 //
-// Not here: the order of runs (internal/service/search), the description (spec), the parts of a run (world, load, effect,
+// Not here: the order of runs (sim/service/search), the description (spec), the parts of a run (world, load, effect,
 // result), reports (report), flags (try/command).
 package runner

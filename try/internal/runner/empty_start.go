@@ -4,8 +4,8 @@ import (
 	"context"
 	"sync"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
 )
 
 // profile is what a run learns about the services from its first records. A run that starts without records takes it from

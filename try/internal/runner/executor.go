@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/service"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/report"
 )
 

@@ -9,11 +9,11 @@ import (
 	"slices"
 
 	"trial/internal/phrase"
-	"trial/internal/service"
-	"trial/internal/service/digest"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/digest"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/report"
 )
 

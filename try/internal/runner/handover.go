@@ -6,11 +6,11 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/program"
-	"trial/internal/service"
-	"trial/internal/service/exits"
-	"trial/internal/service/search"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/linux/exits"
+	"trial/sim/service"
+	"trial/sim/service/search"
 	"trial/try/internal/world"
 )
 
@@ -61,11 +61,11 @@ func (r *run) handOver(o *outcome) (h search.Handover) {
 
 // youngerInstances returns those that must stop so that the oldest process which has lost a partition gets it back.
 func (r *run) youngerInstances(v service.Service) []string {
-	running := xslices.Filter(r.w.Machines, func(m *program.Machine) bool { return m.Service.Name == v.Name && m.Running() })
-	slices.SortStableFunc(running, func(a, b *program.Machine) int { return cmp.Compare(a.StartedAt(), b.StartedAt()) })
-	oldest := slices.IndexFunc(running, func(m *program.Machine) bool { return r.w.Witness.HasLostPartition(m.Name(), m.StartedAt()) })
+	running := xslices.Filter(r.w.Machines, func(m *linux.Machine) bool { return m.Service.Name == v.Name && m.Running() })
+	slices.SortStableFunc(running, func(a, b *linux.Machine) int { return cmp.Compare(a.StartedAt(), b.StartedAt()) })
+	oldest := slices.IndexFunc(running, func(m *linux.Machine) bool { return r.w.Witness.HasLostPartition(m.Name(), m.StartedAt()) })
 	if oldest < 0 || !slices.Contains(r.w.Spec.Setting(false).Machines, v.Machines[0]) {
 		return nil
 	}
-	return xslices.Map(slices.Delete(running, oldest, oldest+1), (*program.Machine).Name)
+	return xslices.Map(slices.Delete(running, oldest, oldest+1), (*linux.Machine).Name)
 }

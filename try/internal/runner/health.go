@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
 )
 
 // The limits of watchHealth. Two instances that fence each other may need a session timeout for each turn.

@@ -6,9 +6,9 @@ import (
 
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/service"
-	"trial/internal/service/rounds"
 	"trial/sim/cluster/where"
+	"trial/sim/service"
+	"trial/sim/service/rounds"
 )
 
 // host is the run as its injector sees it.

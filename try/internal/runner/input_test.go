@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/load"
 )
 

@@ -13,10 +13,10 @@ import (
 	"slices"
 	"sync"
 
-	"trial/internal/program/supervisor"
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/search"
+	"trial/sim/linux/supervisor"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/search"
 	"trial/try/internal/report"
 )
 

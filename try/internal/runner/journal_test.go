@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/internal/service"
-	"trial/internal/service/exits"
-	"trial/internal/service/search"
+	"trial/sim/linux/exits"
+	"trial/sim/service"
+	"trial/sim/service/search"
 )
 
 // Record drops a run that gob can't encode, so nothing else would notice such a field.

@@ -6,12 +6,12 @@ import (
 	"path/filepath"
 	"slices"
 
-	"trial/internal/service/baseline"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service/baseline"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/report"
 )
 

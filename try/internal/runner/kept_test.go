@@ -3,11 +3,11 @@ package runner
 import (
 	"testing"
 
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 )
 
 func TestAKeptFailureOfARenamedTrialIsNoticed(t *testing.T) {

@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"trial/faults"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/load"
 )
 

@@ -3,9 +3,9 @@ package runner
 import (
 	"context"
 
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
 	"trial/try/internal/report"
 )
 

@@ -3,8 +3,8 @@ package runner
 import (
 	"testing"
 
-	"trial/internal/service"
-	"trial/internal/service/promise"
+	"trial/sim/service"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 )
 

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"strings"
 
-	"trial/internal/service"
-	"trial/internal/service/exits"
-	"trial/internal/service/search"
+	"trial/sim/linux/exits"
+	"trial/sim/service"
+	"trial/sim/service/search"
 )
 
 // The methods of this file implement search.Observer.

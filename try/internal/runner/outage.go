@@ -4,11 +4,11 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 )
 

@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 )
 

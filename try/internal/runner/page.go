@@ -1,7 +1,7 @@
 package runner
 
 import (
-	"trial/internal/service/search"
+	"trial/sim/service/search"
 	"trial/try/internal/report"
 	"trial/try/internal/ruling"
 )

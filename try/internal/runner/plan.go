@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"slices"
 
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/report"
 )
 

@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"trial/internal/phrase"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
 	"trial/internal/wire"
 	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/load"
 )
 

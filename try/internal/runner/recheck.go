@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
 	"trial/try/internal/report"
 	"trial/try/internal/ruling"
 )

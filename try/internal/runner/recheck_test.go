@@ -4,14 +4,14 @@ import (
 	"testing"
 
 	"trial/faults"
-	"trial/internal/program"
-	"trial/internal/service"
+	"trial/sim/linux"
+	"trial/sim/service"
 	"trial/try/internal/ruling"
 )
 
 func TestARecheckKeepsTheAgentsOnlyForAFaultAtALine(t *testing.T) {
 	var o outcome
-	o.Code = program.Coverage{"app": nil}
+	o.Code = linux.Coverage{"app": nil}
 	if got := new(trial).removableAids(&o).flags(); got != "--no-shortcuts --code off" {
 		t.Error(got)
 	}

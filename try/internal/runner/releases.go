@@ -5,12 +5,12 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/program"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/sim/service/spec"
 )
 
 // Services start on their previous releases, which get the first records. At rest they change to the new ones, which get records,
@@ -37,13 +37,13 @@ func (r *run) upgrade() {
 
 func (r *run) changeReleases() {
 	r.w.Enter("starting the new releases")
-	members := xslices.Filter(r.w.Machines, func(m *program.Machine) bool {
+	members := xslices.Filter(r.w.Machines, func(m *linux.Machine) bool {
 		last := r.w.Witness.Tap.UseOf(m.Name()).Member
 		return last > 0 && last > r.w.Now()-promise.Heartbeats
 	})
 	services := xslices.Filter(r.rolloutOrder(), func(v *spec.Service) bool { return v.Previous != nil })
-	list := xslices.Map(services, func(v *spec.Service) program.Rollout {
-		return program.Rollout{Machines: r.w.Services[v.Name].Machines(), AtOnce: true}
+	list := xslices.Map(services, func(v *spec.Service) linux.Rollout {
+		return linux.Rollout{Machines: r.w.Services[v.Name].Machines(), AtOnce: true}
 	})
 	if r.w.MakesArchives {
 		r.archives = r.w.CollectArchives(services)
@@ -53,7 +53,7 @@ func (r *run) changeReleases() {
 	r.w.AwaitLiveness()
 	r.w.TellWait("waiting for them to rejoin their groups")
 	r.w.Await(joinLimit, func() bool {
-		absent := func(m *program.Machine) bool { return r.w.Witness.Tap.UseOf(m.Name()).Member <= m.StartedAt() }
+		absent := func(m *linux.Machine) bool { return r.w.Witness.Tap.UseOf(m.Name()).Member <= m.StartedAt() }
 		return r.w.Witness.Settled(r.w.Now()) && !slices.ContainsFunc(members, absent)
 	})
 	r.w.TellWait("")
@@ -79,7 +79,7 @@ func (r *run) causeOnPlatform(in *rounds.Injection) {
 		r.effects.WatchLiveness(in.Left[0].Node, time.Duration(in.For), r.w.Accept)
 		return
 	}
-	var list []program.Rollout
+	var list []linux.Rollout
 	back := in.Action == service.RollBack
 	for _, v := range r.rolled(in.Fault) {
 		machines := r.w.Services[v.Name].Machines()
@@ -89,11 +89,11 @@ func (r *run) causeOnPlatform(in *rounds.Injection) {
 				machines = r.w.Services[v.Name].Machines()[len(machines):]
 			}
 		}
-		list = append(list, program.Rollout{Machines: machines, Previous: back})
+		list = append(list, linux.Rollout{Machines: machines, Previous: back})
 	}
 	m, _ := r.w.Programs.Rolling()
-	differs := func(m *program.Machine) bool { return m.Service.Previous == nil || m.OnPrevious() != back }
-	if m == nil && !slices.ContainsFunc(list, func(x program.Rollout) bool { return slices.ContainsFunc(x.Machines, differs) }) {
+	differs := func(m *linux.Machine) bool { return m.Service.Previous == nil || m.OnPrevious() != back }
+	if m == nil && !slices.ContainsFunc(list, func(x linux.Rollout) bool { return slices.ContainsFunc(x.Machines, differs) }) {
 		in.Explain("the services already run that release")
 		return
 	}

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"trial/internal/service/exits"
-	"trial/internal/service/search"
+	"trial/sim/linux/exits"
+	"trial/sim/service/search"
 	"trial/try/internal/look"
 	"trial/try/internal/world"
 )

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
+	"trial/sim/linux"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/load"
 )
 
@@ -237,7 +237,7 @@ func (r *run) beginRound(round service.Round) {
 }
 
 func (r *run) faultsLast() bool {
-	return !r.w.Over() && !r.proof.ended && (r.w.Injector.Waits() || r.w.Now() < r.w.Injector.Until+afterFault || slices.ContainsFunc(r.w.Machines, (*program.Machine).Stopping))
+	return !r.w.Over() && !r.proof.ended && (r.w.Injector.Waits() || r.w.Now() < r.w.Injector.Until+afterFault || slices.ContainsFunc(r.w.Machines, (*linux.Machine).Stopping))
 }
 
 // playSingle runs such commands in a run without rounds.

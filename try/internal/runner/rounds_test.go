@@ -12,12 +12,12 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/load"
 	"trial/try/internal/report"
 	"trial/try/internal/world"
@@ -62,7 +62,7 @@ type played struct {
 }
 
 func (s stand) run(t *testing.T) (p played) {
-	if why := program.VirtualTime(); why != nil {
+	if why := linux.VirtualTime(); why != nil {
 		t.Skip(why)
 	}
 	tr := newTrial(t.Context(), s.spec(t), Options{Patience: time.Minute})

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
 	"trial/try/internal/look"
@@ -25,7 +25,7 @@ type outcome struct {
 	observed    any           // by attempt.instead
 	took        time.Duration // of real time
 	branched    bool          // its rounds have run in a copy
-	spareFailed bool          // see program.World.SpareFailed
+	spareFailed bool          // see linux.World.SpareFailed
 	void        error         // the branch was not exact, so nothing else counts
 
 	met    search.Met

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"sync"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
+	"trial/sim/report/verdict"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/report"
 )
 

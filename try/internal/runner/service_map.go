@@ -6,12 +6,12 @@ import (
 	"strings"
 
 	"trial/faults"
-	"trial/internal/program"
-	"trial/internal/service"
-	"trial/internal/service/rounds"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	clusterrun "trial/sim/cluster/run"
+	"trial/sim/linux"
+	"trial/sim/service"
+	"trial/sim/service/rounds"
+	"trial/sim/service/spec"
 )
 
 // usage is what the machines of a service have done beside their requests to brokers.
@@ -143,7 +143,7 @@ func (r *run) mapOfMembers(members []*spec.Service, used map[string]usage) servi
 func (r *run) usesKafka() bool {
 	tap := r.w.Witness.Tap
 	return len(r.w.Spec.Topics) > 0 || len(tap.SentBatches()) > 0 ||
-		slices.ContainsFunc(r.w.Machines, func(m *program.Machine) bool { return len(tap.UseOf(m.Name()).Requests) > 0 })
+		slices.ContainsFunc(r.w.Machines, func(m *linux.Machine) bool { return len(tap.UseOf(m.Name()).Requests) > 0 })
 }
 
 // calls reports whether one of some machines has called a different one of the others, over TCP or UDP.
@@ -162,7 +162,7 @@ func (r *run) mapOf(v *spec.Service, start, now usage) service.Service {
 	isNew := func(before, after int) bool { return after > before && (before == 0 || r.w.Round() == 0) }
 	s := rounds.Survey(r.w.Witness.Tap, v.Name, v.Machines())
 	s.Alone, s.Lines = v.RunsAlone(), r.observer.Lines(v.Name)
-	s.MemoryLimit, s.LogsIn = v.MemoryLimit, slices.ContainsFunc(r.w.Services[v.Name].Machines(), func(m *program.Machine) bool { return m.LoggedIn })
+	s.MemoryLimit, s.LogsIn = v.MemoryLimit, slices.ContainsFunc(r.w.Services[v.Name].Machines(), func(m *linux.Machine) bool { return m.LoggedIn })
 	s.Volumes, s.WritesFiles = v.Volumes, isNew(start.writes, now.writes)
 	s.Cluster = len(s.Requests) == 0 && r.formsCluster(v)
 	s.OnlyClient = !s.Cluster && len(s.Requests) == 0 && v.Port == 0 && slices.ContainsFunc(s.Machines, r.history.IsClient)

@@ -1,8 +1,8 @@
 package runner
 
 import (
-	"trial/internal/service"
-	"trial/internal/service/known"
+	"trial/sim/service"
+	"trial/sim/service/known"
 	"trial/try/internal/result"
 )
 

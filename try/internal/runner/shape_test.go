@@ -4,11 +4,11 @@ import (
 	"testing"
 
 	"trial/faults"
-	"trial/internal/program"
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/promise"
-	"trial/internal/service/search"
+	"trial/sim/linux"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
 	"trial/try/internal/ruling"
 )
 
@@ -34,7 +34,7 @@ func TestAStoredEntryAcceptsAFailureInAnotherShape(t *testing.T) {
 
 func TestLibrdkafkaIsBlamedForMetadataThatItCannotParse(t *testing.T) {
 	o := failedInShape(t)
-	o.Output = []program.Line{{Text: "%4|PROTOERR| Protocol parse failure for Metadata v13: Not enough room in tmpabuf (1 + 2)"}}
+	o.Output = []linux.Line{{Text: "%4|PROTOERR| Protocol parse failure for Metadata v13: Not enough room in tmpabuf (1 + 2)"}}
 	o.blameShape()
 	if o.Failure.Known.ID != "librdkafka-metadata-buffer" {
 		t.Errorf("%+v", o.Failure.Known)

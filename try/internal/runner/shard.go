@@ -9,11 +9,11 @@ import (
 	"strings"
 	"sync"
 
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/digest"
-	"trial/internal/service/search"
 	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/digest"
+	"trial/sim/service/search"
 	"trial/try/internal/report"
 )
 

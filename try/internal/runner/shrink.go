@@ -3,9 +3,9 @@ package runner
 import (
 	"context"
 
-	"trial/internal/service/search"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service/search"
 	"trial/try/internal/report"
 )
 

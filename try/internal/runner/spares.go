@@ -4,14 +4,14 @@ import (
 	"slices"
 
 	"trial/faults"
-	"trial/internal/program"
-	"trial/internal/service"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/service"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 )
 
-// Restarts are the largest part of a trial, so most runs of a search continue spares; see program.Machine.AddSpare. Only a pass
+// Restarts are the largest part of a trial, so most runs of a search continue spares; see linux.Machine.AddSpare. Only a pass
 // counts from such a run. So each report, replay line and shrunk failure has cold restarts.
 
 // sparing says when runs get spares, and how many.
@@ -120,8 +120,8 @@ func (r *run) addSpares() {
 	if !r.a.Spares || r.w.Over() {
 		return
 	}
-	replicas := xslices.Filter(r.w.Machines, func(m *program.Machine) bool { return mayHaveSpares(r.w.Spec.Service(m.Service.Name)) })
-	slices.SortStableFunc(replicas, func(a, b *program.Machine) int { return a.Replica - b.Replica })
+	replicas := xslices.Filter(r.w.Machines, func(m *linux.Machine) bool { return mayHaveSpares(r.w.Spec.Service(m.Service.Name)) })
+	slices.SortStableFunc(replicas, func(a, b *linux.Machine) int { return a.Replica - b.Replica })
 	all := slices.Repeat(replicas, sparingOf(r.trial.spec).each)
 	for _, m := range all[:min(len(all), mostSpares)] {
 		m.AddSpare()

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/program"
-	"trial/internal/service"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
+	"trial/sim/linux"
+	"trial/sim/service"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 )
 
 func TestOnlyLaterRestartsGetSpares(t *testing.T) {
@@ -51,7 +51,7 @@ func sparedTrial(t *testing.T, ifJumped string) (*trial, attempt) {
 }
 
 func printed(o outcome, text string) int {
-	return len(slices.DeleteFunc(slices.Clone(o.Output), func(l program.Line) bool { return l.Text != text }))
+	return len(slices.DeleteFunc(slices.Clone(o.Output), func(l linux.Line) bool { return l.Text != text }))
 }
 
 func TestARestartContinuesASpareAlsoInABranch(t *testing.T) {

@@ -3,7 +3,7 @@ package runner
 import (
 	"testing"
 
-	"trial/internal/service/spec"
+	"trial/sim/service/spec"
 )
 
 func TestTheLoadFollowsTheJumpsOfTheClocks(t *testing.T) {

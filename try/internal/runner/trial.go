@@ -13,14 +13,14 @@ import (
 	"sync/atomic"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
-	"trial/internal/service"
-	"trial/internal/service/baseline"
-	"trial/internal/service/search"
-	"trial/internal/service/spec"
 	"trial/internal/textfile"
-	"trial/internal/verdict"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+	"trial/sim/service/search"
+	"trial/sim/service/spec"
 	"trial/try/internal/load"
 	"trial/try/internal/report"
 	"trial/try/internal/result"
@@ -144,7 +144,7 @@ const FallsBack = runtime.GOOS != "linux"
 // Prepare decides whether a trial runs in real time, and returns the number of its rounds. why says why virtual time is unavailable.
 func Prepare(s *spec.Spec, o *Options) (rounds int, why error) {
 	if !o.RealTime {
-		why = program.VirtualTime()
+		why = linux.VirtualTime()
 		o.RealTime = why != nil && FallsBack
 	}
 	if o.RealTime {

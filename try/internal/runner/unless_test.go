@@ -3,9 +3,9 @@ package runner
 import (
 	"testing"
 
-	"trial/internal/service/coverage"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/service/coverage"
+	"trial/sim/service/promise"
 	"trial/try/internal/report"
 )
 

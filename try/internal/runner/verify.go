@@ -6,9 +6,9 @@ import (
 	"hash/crc32"
 	"strings"
 
-	"trial/internal/program/supervisor"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/linux/supervisor"
+	"trial/sim/service/promise"
 )
 
 // event is a system call, with the checksum and the beginning of its data.

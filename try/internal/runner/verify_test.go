@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/program/supervisor"
+	"trial/sim/linux/supervisor"
 )
 
 func TestTwoRunsDifferInTheWholeDataOfACall(t *testing.T) {

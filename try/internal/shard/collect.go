@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
-	"trial/internal/service"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
 	"trial/try/internal/report"
 )
 

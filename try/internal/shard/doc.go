@@ -30,6 +30,6 @@
 //   - a test passes only if each of its shards has a report, no run failed, and no two digests differ
 //   - a shard that started and left no report fails the whole, even if its test is unknown
 //
-// Not here: which scenarios a shard gets (internal/service), the merged report and its text (report), and reading files
+// Not here: which scenarios a shard gets (sim/service), the merged report and its text (report), and reading files
 // (cmd/simrun).
 package shard

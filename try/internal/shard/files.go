@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"trial/internal/atomicfile"
-	"trial/internal/service"
+	"trial/sim/service"
 	"trial/try/internal/report"
 )
 

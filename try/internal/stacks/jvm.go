@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/program/jvmcode"
+	"trial/sim/linux/jvmcode"
 )
 
 var (

@@ -4,7 +4,7 @@
 //
 //   - any text is accepted; what is no thread is left out
 //
-// Not here: how a program is made to print its dump (package internal/program/supervisor).
+// Not here: how a program is made to print its dump (package sim/linux/supervisor).
 package stacks
 
 import (

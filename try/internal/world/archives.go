@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
-	"trial/internal/service/spec"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
+	"trial/sim/service/spec"
 )
 
 // Archive has the files that make the starts of a service cheap, by their names in Service.Files: the classes of a JVM (AppCDS), and
@@ -15,7 +15,7 @@ import (
 type Archive map[string][]byte
 
 // javaOptions returns the options that make or use the archive.
-func (w *World) javaOptions(v *spec.Service, m *program.Machine) string {
+func (w *World) javaOptions(v *spec.Service, m *linux.Machine) string {
 	switch {
 	case w.MakesArchives && v.IsJava():
 		return "-XX:ArchiveClassesAtExit=" + supervisor.ArchiveVolume + "/" + supervisor.ClassArchive
@@ -35,7 +35,7 @@ func (w *World) pythonVariables(v *spec.Service) []string {
 
 // bytecodeOf returns the bytecode that a machine has written for the modules of its image. A mounted module must be read in each
 // run, so that a replay notices its change. A generated one may differ by the seed.
-func bytecodeOf(v *spec.Service, m *program.Machine) Archive {
+func bytecodeOf(v *spec.Service, m *linux.Machine) Archive {
 	archive := Archive{}
 	if !v.LacksBytecode() {
 		return archive

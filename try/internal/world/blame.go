@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/program"
-	"trial/internal/service/blame"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/service/blame"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
 	"trial/try/internal/ruling"
 )
 
@@ -35,7 +35,7 @@ func (w *World) blameStory(failure *promise.Failure, isFinal bool) []ruling.Find
 }
 
 // goFiles returns the source files of the Go program that the command of a machine names.
-func (w *World) goFiles(m *program.Machine) []string {
+func (w *World) goFiles(m *linux.Machine) []string {
 	const mostWords = 4 // as in sh -c 'exec ./billing'
 	if m.Service.Code == nil {
 		return nil

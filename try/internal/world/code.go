@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"trial/faults"
-	"trial/internal/service"
+	"trial/sim/service"
 )
 
 // rejectWrongLines rejects a given fault whose line is no statement of the user. Only the end of a run tells that, because a program may

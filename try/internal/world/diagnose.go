@@ -10,14 +10,14 @@ import (
 	"time"
 
 	"trial/internal/phrase"
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
-	"trial/internal/service/causes"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
+	"trial/sim/report/verdict"
+	"trial/sim/service/causes"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 )
 
@@ -41,7 +41,7 @@ func (w *World) inform(b *promise.Check) {
 	b.ThreadExit = func(machine string, printed time.Duration) time.Duration {
 		return w.Machine(machine).ThreadExit(printed)
 	}
-	b.Machines = xslices.Map(w.Machines, (*program.Machine).Name)
+	b.Machines = xslices.Map(w.Machines, (*linux.Machine).Name)
 }
 
 // wrote returns the writes of a machine to its volumes.
@@ -63,7 +63,7 @@ func (w *World) dependencies(machine string) []string {
 		return nil
 	}
 	for _, o := range w.Machines {
-		needed := slices.ContainsFunc(m.Service.After, func(need program.Need) bool { return need.Service == o.Service })
+		needed := slices.ContainsFunc(m.Service.After, func(need linux.Need) bool { return need.Service == o.Service })
 		if o.Service != m.Service && (needed || o.Service.Port != 0) {
 			names = append(names, o.Name())
 		}
@@ -72,9 +72,9 @@ func (w *World) dependencies(machine string) []string {
 }
 
 // Crashes returns the failures of programs that no fault has caused.
-func (w *World) Crashes() []promise.Crash { return w.ends(program.Exit.Failed) }
+func (w *World) Crashes() []promise.Crash { return w.ends(linux.Exit.Failed) }
 
-func (w *World) ends(counts func(program.Exit) bool) (crashes []promise.Crash) {
+func (w *World) ends(counts func(linux.Exit) bool) (crashes []promise.Crash) {
 	for _, m := range w.Machines {
 		for _, e := range m.Exits {
 			if counts(e) {
@@ -141,7 +141,7 @@ func (w *World) farthest(f *spec.Promise) string {
 	}
 	switch waiting := w.Machines[len(w.Machines)-1].Waiting(); {
 	case !w.Witness.Tap.Connected():
-		text := fmt.Sprintf("No service connected to a broker. Read the address from %s, pass it with {{brokers}}, or use localhost:9092", program.BrokerVariables[0])
+		text := fmt.Sprintf("No service connected to a broker. Read the address from %s, pass it with {{brokers}}, or use localhost:9092", linux.BrokerVariables[0])
 		if len(waiting) > 0 {
 			text += ". These threads wait without a timeout: " + strings.Join(xslices.Union(waiting), ", ")
 		}

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/program/supervisor"
-	"trial/internal/service/promise"
+	"trial/sim/linux/supervisor"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 )
 

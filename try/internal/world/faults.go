@@ -10,12 +10,12 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/program"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
 )
 
 // SkippedFault is a fault of a run that has not happened, or not as it is written.
@@ -72,8 +72,8 @@ func (w *World) InjectedCrashes() (all []InjectedCrash) {
 	for _, in := range xslices.Filter(w.Injector.All(), func(in *rounds.Injection) bool { return in.Action == faults.Kill || in.Action == faults.Power }) {
 		isAimed := in.Request.Kind == faults.SyncRequest || in.Request.Kind == faults.Renamed
 		for _, hit := range in.Hits {
-			for _, m := range xslices.Filter(w.Machines, func(m *program.Machine) bool { return hit.Ends(m.Name()) }) {
-				discarded := slices.ContainsFunc(m.PowerLosses, func(l program.PowerLoss) bool { return l.At == hit.Time() })
+			for _, m := range xslices.Filter(w.Machines, func(m *linux.Machine) bool { return hit.Ends(m.Name()) }) {
+				discarded := slices.ContainsFunc(m.PowerLosses, func(l linux.PowerLoss) bool { return l.At == hit.Time() })
 				all = append(all, InjectedCrash{m.Name(), hit.Time(), !isAimed && discarded})
 			}
 		}
@@ -82,7 +82,7 @@ func (w *World) InjectedCrashes() (all []InjectedCrash) {
 }
 
 // AddReplica gives a service another machine.
-func (w *World) AddReplica(s *program.Service) {
+func (w *World) AddReplica(s *linux.Service) {
 	m, err := w.Programs.AddMachine(s, s.NextName())
 	if err != nil {
 		w.Invalid(err)
@@ -122,7 +122,7 @@ func (w *World) classify(f faults.Fault, node string) {
 }
 
 // overdue notes the kill that ends a clean stop after the grace period. It is a crash.
-func (w *World) overdue(m *program.Machine, grace time.Duration) (runsOn bool) {
+func (w *World) overdue(m *linux.Machine, grace time.Duration) (runsOn bool) {
 	runsOn = w.noteOverdue(m, grace)
 	s := m.Service
 	kill := faults.Fault{Action: faults.Kill, Detail: fmt.Sprintf("%s, because it did not exit within its grace period of %v", m.Name(), grace)}
@@ -134,7 +134,7 @@ func (w *World) overdue(m *program.Machine, grace time.Duration) (runsOn bool) {
 }
 
 // refused tells the stories which machine a refusal has hit, because the fault names only the server.
-func (w *World) refused(x program.Refused) {
+func (w *World) refused(x linux.Refused) {
 	text := fmt.Sprintf("%q of %s at %s with %s", w.Spec.Hide(x.Request), x.Client, x.Server, x.Error)
 	words := fmt.Sprintf("%s answers %s's request %q with the error %s", x.Server, x.Client, w.Spec.Hide(x.Request), x.Error)
 	if x.Fault.Class == service.CallAnswer {

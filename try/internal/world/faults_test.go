@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"trial/faults"
-	"trial/internal/service"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
-	"trial/internal/service/spec"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/sim/service/spec"
 )
 
 func TestFaultsThatHaveNotHappenedAsWrittenAreListed(t *testing.T) {

@@ -3,8 +3,8 @@ package world
 import (
 	"slices"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 )
 
 // framingDoubts names likely causes of a failure before any fault: the programs may expect another encoding of values or keys.

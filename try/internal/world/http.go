@@ -14,10 +14,10 @@ import (
 	"syscall"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 )
 
 // peer has the events of a connection that HTTP does not need.
@@ -138,7 +138,7 @@ type clientConn struct {
 }
 
 // Request sends a request to a machine. template is its line with the placeholders. done gets the response.
-func (w *World) Request(to *program.Machine, template, line string, x spec.Template, done func(resp Response, err error)) {
+func (w *World) Request(to *linux.Machine, template, line string, x spec.Template, done func(resp Response, err error)) {
 	sent := w.Now()
 	c := &clientConn{done: func(resp Response, err error) {
 		w.NoteResult(Route{to.Name(), template}, sent, resultOf(resp.Status, err), fmt.Sprint(cmp.Or(err, fmt.Errorf("status %d", resp.Status))))

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/program/supervisor"
+	"trial/sim/linux/supervisor"
 )
 
 // written is a connection that keeps what it gets.

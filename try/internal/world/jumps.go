@@ -4,15 +4,15 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/program"
-	"trial/internal/service"
 	clusterrun "trial/sim/cluster/run"
+	"trial/sim/linux"
+	"trial/sim/service"
 )
 
 // A long time passes in several jumps, so that a program can renew what would expire in all of it. After each jump the programs
 // run their timers, and only then do the brokers look for what has expired.
 const (
-	jumpEvery = program.LongestJump + 2500*time.Millisecond
+	jumpEvery = linux.LongestJump + 2500*time.Millisecond
 	// afterJumps is the end of the event that has no jump and no check, so that a further fault can begin there.
 	afterJumps = 4 * time.Second
 	// restBeforeJumps is longer than the interval of automatic commits.

@@ -1,9 +1,9 @@
 package world
 
 import (
-	"trial/internal/service/known"
-	"trial/internal/service/promise"
-	"trial/internal/wiretap"
+	"trial/checks/wiretap"
+	"trial/sim/service/known"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 )
 

@@ -4,29 +4,29 @@ import (
 	"iter"
 	"slices"
 
-	"trial/internal/program"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/report/verdict"
+	"trial/sim/service/spec"
 )
 
 // passwords returns what may be the password of a machine.
-func (w *World) passwords(m *program.Machine) iter.Seq[string] {
+func (w *World) passwords(m *linux.Machine) iter.Seq[string] {
 	args, env := m.Service.Command(m)
 	return spec.Passwords(args, env, w.Programs.HostFiles)
 }
 
 // noteLogins says why the logins of a machine fail.
 func (w *World) noteLogins() {
-	if i := slices.IndexFunc(w.Machines, func(m *program.Machine) bool { return m.LoginError != "" }); i >= 0 {
+	if i := slices.IndexFunc(w.Machines, func(m *linux.Machine) bool { return m.LoginError != "" }); i >= 0 {
 		w.note(verdict.Notef("login-failed", "%s cannot log in: %s. Set passwords in trial.yaml, as in kafka: {users: {alice: $KAFKA_PASSWORD}}",
 			w.Machines[i].Name(), w.Machines[i].LoginError))
 	}
 }
 
 // KillsAtLimit returns the ends of a machine's program at its memory limit.
-func KillsAtLimit(m *program.Machine) []program.Exit {
-	return xslices.Filter(m.Exits, func(e program.Exit) bool { return e.Status.Limit != 0 })
+func KillsAtLimit(m *linux.Machine) []linux.Exit {
+	return xslices.Filter(m.Exits, func(e linux.Exit) bool { return e.Status.Limit != 0 })
 }
 
 // noteMemory names the services that were killed at their limits, and those whose limits do not apply.

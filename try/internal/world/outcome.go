@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/service"
-	"trial/internal/service/exits"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/linux/exits"
+	"trial/sim/service"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 )
 
@@ -30,15 +30,15 @@ type Outcome struct {
 	Interrupted   bool   // it has ended early, and has not failed
 	Where, Busy   string // of such a run; see Doing
 
-	Output     []program.Line
+	Output     []linux.Line
 	BrokerLogs map[string]string // of the machines of another engine
-	Limits     []string          // see program.World.Notes
+	Limits     []string          // see linux.World.Notes
 	Checks     map[string]int64  // evaluations by rule
 	Files      []string          // of the host that programs have read
-	Code       program.Coverage
-	Fixed      program.FixedAddresses
+	Code       linux.Coverage
+	Fixed      linux.FixedAddresses
 
-	Uninstrumented []program.Uninstrumented
+	Uninstrumented []linux.Uninstrumented
 }
 
 // SumUp completes the outcome with the state of the programs and the faults.

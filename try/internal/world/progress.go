@@ -8,14 +8,14 @@ import (
 	"sync"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
 )
 
 // status is what other goroutines may know of a run.
 type status struct {
 	mu      sync.Mutex
-	world   *program.World // nil while the brokers start
+	world   *linux.World // nil while the brokers start
 	doing   doing
 	partial Outcome // stands for the run if it does not end after an interrupt
 	still   standstill
@@ -59,7 +59,7 @@ func (w *World) publish() {
 	} else if w.Stage != nil {
 		d.at = time.Duration(w.Stage.Now())
 	}
-	if i := slices.IndexFunc(w.Machines, (*program.Machine).Starting); i >= 0 && d.waits == "" && !w.Injector.Waits() && d.at >= w.Injector.Until {
+	if i := slices.IndexFunc(w.Machines, (*linux.Machine).Starting); i >= 0 && d.waits == "" && !w.Injector.Waits() && d.at >= w.Injector.Until {
 		d.waits = "waiting for " + w.Machines[i].Name() + " (" + w.Machines[i].NotReady() + ")"
 	}
 	s := &w.status

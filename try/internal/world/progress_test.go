@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/program/supervisor"
-	"trial/internal/service/promise"
+	"trial/sim/linux/supervisor"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 )
 

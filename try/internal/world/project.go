@@ -3,10 +3,10 @@ package world
 import (
 	"slices"
 
-	"trial/internal/program"
-	"trial/internal/service/project"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
+	"trial/sim/linux"
+	"trial/sim/report/verdict"
+	"trial/sim/service/project"
+	"trial/sim/service/spec"
 )
 
 // addProjectNames gives the machines and Trial's own nodes the host names and the published ports of the Compose file.
@@ -15,26 +15,26 @@ func (w *World) addProjectNames() {
 	if p == nil {
 		return
 	}
-	at := func(host string, port uint16) program.Endpoint { return program.Endpoint{Host: host, Port: port} }
+	at := func(host string, port uint16) linux.Endpoint { return linux.Endpoint{Host: host, Port: port} }
 	registry := at(spec.RegistryNode, spec.RegistryPort)
-	programs.Alias(program.Localhost, project.HostAliases...)
-	programs.Alias(program.Cluster, p.Cluster.Hosts...)
+	programs.Alias(linux.Localhost, project.HostAliases...)
+	programs.Alias(linux.Cluster, p.Cluster.Hosts...)
 	for _, port := range p.Cluster.LocalPorts {
-		programs.Publish(port, program.Cluster)
+		programs.Publish(port, linux.Cluster)
 	}
 	for _, port := range p.Cluster.RegistryPorts {
 		programs.Route(at(spec.RegistryNode, port), registry)
-		programs.Route(at(program.Cluster, port), registry) // Redpanda is both
+		programs.Route(at(linux.Cluster, port), registry) // Redpanda is both
 	}
 	for _, c := range p.Services {
 		target := w.Spec.StandIn(c)
 		programs.Alias(target, c.Names...)
 		for outer, inner := range c.Published {
 			switch {
-			case target == spec.RegistryNode, target == program.Cluster && slices.Contains(p.Cluster.RegistryPorts, inner):
-				programs.Route(at(program.Localhost, outer), registry)
-			case target != program.Nowhere:
-				programs.Route(at(program.Localhost, outer), at(target, inner))
+			case target == spec.RegistryNode, target == linux.Cluster && slices.Contains(p.Cluster.RegistryPorts, inner):
+				programs.Route(at(linux.Localhost, outer), registry)
+			case target != linux.Nowhere:
+				programs.Route(at(linux.Localhost, outer), at(target, inner))
 			}
 		}
 	}
@@ -44,7 +44,7 @@ func (w *World) addProjectNames() {
 func (w *World) KeepRunning() {
 	for _, v := range w.Spec.Services {
 		if v.MayComplete && !w.HasCompleted(v) {
-			w.Services[v.Name].Restart = program.Always
+			w.Services[v.Name].Restart = linux.Always
 		}
 		if w.HasCompleted(v) {
 			w.note(verdict.Notef("treated-as-job", "%s exited with status 0 before any fault, so Trial treats it as a one-off job", v.Name))

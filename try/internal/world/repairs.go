@@ -3,10 +3,10 @@ package world
 import (
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/service/exits"
-	"trial/internal/service/rounds"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/linux/exits"
+	"trial/sim/service/rounds"
 )
 
 // exits returns those of the services on trial, without secrets. Before the first record, a program may exit until its dependencies
@@ -15,8 +15,8 @@ func (w *World) exits() (list []exits.Exit) {
 	for _, e := range w.Programs.Endings {
 		if e.Defect || e.Race || len(w.begins) > 0 && e.At >= w.begins[0] {
 			e.Message, e.LastWords = w.Spec.Hide(e.Message), xslices.Map(e.LastWords, w.Spec.Hide)
-			machines := xslices.Filter(w.Machines, func(m *program.Machine) bool { return m.Service.Name == e.Service })
-			j := rounds.ExitJudge{Stage: w.Stage, Tap: w.Witness.Tap, Faults: w.faultLog, Machines: xslices.Map(machines, (*program.Machine).Name),
+			machines := xslices.Filter(w.Machines, func(m *linux.Machine) bool { return m.Service.Name == e.Service })
+			j := rounds.ExitJudge{Stage: w.Stage, Tap: w.Witness.Tap, Faults: w.faultLog, Machines: xslices.Map(machines, (*linux.Machine).Name),
 				AllowsCrashLoops: w.Spec.AllowsCrashLoops}
 			list = append(list, j.Judge(e))
 		}
@@ -31,7 +31,7 @@ type Reprieve struct {
 }
 
 // noteOverdue adds to Outcome.Overdue. It reports whether that stop has the reprieve.
-func (w *World) noteOverdue(m *program.Machine, grace time.Duration) bool {
+func (w *World) noteOverdue(m *linux.Machine, grace time.Duration) bool {
 	if m.Service.Dependency || m.IgnoresStop() {
 		return false
 	}

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
 )
 
 // WatchReplicas notes which replicas are members of groups before the faults.

@@ -8,17 +8,17 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
-	"trial/internal/service/exits"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/linux/exits"
+	"trial/sim/linux/supervisor"
+	"trial/sim/service/promise"
 	"trial/try/internal/ruling"
 )
 
 // explainRestarts adds to a failure why machines do not start again after a fault.
 func (w *World) explainRestarts(f *ruling.Failure) {
-	failed := xslices.Filter(w.Machines, func(m *program.Machine) bool { return m.FailedRestart() != nil })
+	failed := xslices.Filter(w.Machines, func(m *linux.Machine) bool { return m.FailedRestart() != nil })
 	for _, m := range failed {
 		events := w.RestartEvents(m)
 		if len(events) > 1 || m.Name() != f.Excerpt.Machine && m.Name() != f.Replica { // otherwise the report has these exits
@@ -41,7 +41,7 @@ func (w *World) explainRestarts(f *ruling.Failure) {
 
 // RestartEvents returns the files that power failures have changed, and then the error, of a machine that does not start again after a
 // fault. For other machines it returns nil.
-func (w *World) RestartEvents(m *program.Machine) (events []promise.Event) {
+func (w *World) RestartEvents(m *linux.Machine) (events []promise.Event) {
 	const mostFiles, longestLine = 4, 200
 	r := m.FailedRestart()
 	if r == nil {

@@ -3,7 +3,7 @@ package world
 import (
 	"time"
 
-	"trial/internal/service"
+	"trial/sim/service"
 )
 
 // A line that is new in a round is followed for so many executions. In round 0 all lines are new.

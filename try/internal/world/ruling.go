@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"trial/internal/input"
-	"trial/internal/program"
-	"trial/internal/service/blame"
-	"trial/internal/service/promise"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/report/verdict"
+	"trial/sim/service/blame"
+	"trial/sim/service/promise"
+	"trial/sim/service/spec"
 	"trial/try/internal/checker"
 	"trial/try/internal/ruling"
 )
@@ -19,10 +19,10 @@ import (
 // Observe returns what all checkers need to know about the run so far. sent returns every attempt to send a record.
 func (w *World) Observe(sent func() promise.Records) checker.Run {
 	r := checker.Run{Spec: w.Spec, Now: w.Now(), Begins: w.begins, Faults: w.outcome.Faults, LastRoundWith: w.lastRoundWith, Log: w.faultLog,
-		Working: cmp.Or(w.begins...), Exits: w.ends(func(program.Exit) bool { return true }), Name: spec.Name, Witness: w.Witness,
+		Working: cmp.Or(w.begins...), Exits: w.ends(func(linux.Exit) bool { return true }), Name: spec.Name, Witness: w.Witness,
 		OnTrial: w.OnTrial(), WaitLimit: w.WaitLimit(), NoDeadline: w.NoDeadline, Activity: w.activity, Surroundings: promise.Check{Sent: sent}}
 	w.inform(&r.Surroundings)
-	r.Tested = xslices.Map(xslices.Filter(w.Machines, func(m *program.Machine) bool { return !m.Service.Dependency }), (*program.Machine).Name)
+	r.Tested = xslices.Map(xslices.Filter(w.Machines, func(m *linux.Machine) bool { return !m.Service.Dependency }), (*linux.Machine).Name)
 	r.CommitLine = func(machine string, by time.Duration) string {
 		return blame.LastCommit(w.Programs.CodeEvents(), machine, by)
 	}
@@ -62,11 +62,11 @@ func (w *World) Abort(err error) {
 }
 
 func (w *World) isOfSetUp(err error) bool {
-	return err != nil && w.Round() == 0 && program.LacksProgram(err)
+	return err != nil && w.Round() == 0 && linux.LacksProgram(err)
 }
 
 // AbortIfLacking ends the run if a command of the user has failed on a machine before the faults, because a program is missing.
-func (w *World) AbortIfLacking(m *program.Machine, command string, err error) {
+func (w *World) AbortIfLacking(m *linux.Machine, command string, err error) {
 	if w.isOfSetUp(err) && !w.Over() {
 		w.Abort(fmt.Errorf("%s cannot run %s: %w", m.Name(), command, err))
 	}

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
-	"trial/internal/service"
-	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/spec"
 	"trial/try/internal/stores"
 )
 
@@ -28,7 +28,7 @@ func (w *World) IsCluster(name string) bool {
 }
 
 // clusterOf returns the machines of the cluster that a service belongs to, or nil.
-func (w *World) clusterOf(v *program.Service) []string {
+func (w *World) clusterOf(v *linux.Service) []string {
 	for _, s := range cmp.Or(w.outcome.Seen, &service.Map{}).Services {
 		if s.Cluster && slices.Contains(s.Machines, v.Names[0]) {
 			return s.Machines
@@ -44,7 +44,7 @@ func (w *World) AddServices() error {
 		w.Programs.SetDomains(p.Networks())
 	}
 	for _, v := range w.Spec.Services {
-		s := w.Spec.Program(v, w.Services, w.RealTime, func(m *program.Machine) []string { return w.Environment(v, m) })
+		s := w.Spec.Program(v, w.Services, w.RealTime, func(m *linux.Machine) []string { return w.Environment(v, m) })
 		s.Root, s.Passwords = w.rootOf(v), w.passwords
 		if c := v.Composed; c != nil {
 			s.GuessedPort, s.OwnLocalhost, s.KnowsBrokers = v.GuessedPort, c.NetworkMode != "host", w.Spec.Project.Cluster.Brokers > 0
@@ -53,7 +53,7 @@ func (w *World) AddServices() error {
 			}
 		}
 		s.Files = w.Archives[v.Name]
-		s.JavaArchive = func(m *program.Machine) string { return w.javaOptions(v.On(m), m) }
+		s.JavaArchive = func(m *linux.Machine) string { return w.javaOptions(v.On(m), m) }
 		if !w.MakesArchives && !w.Unwatched {
 			s.Code = v.Watch()
 		}
@@ -84,11 +84,11 @@ func (w *World) FindConsumer() {
 
 // Ready reports whether no machine is starting.
 func (w *World) Ready() bool {
-	return !slices.ContainsFunc(w.Machines, func(m *program.Machine) bool { return m.Starting() && !slices.Contains(w.Retired, m.Name()) })
+	return !slices.ContainsFunc(w.Machines, func(m *linux.Machine) bool { return m.Starting() && !slices.Contains(w.Retired, m.Name()) })
 }
 
 // Environment returns the variables of a machine.
-func (w *World) Environment(v *spec.Service, m *program.Machine) []string {
+func (w *World) Environment(v *spec.Service, m *linux.Machine) []string {
 	v = v.On(m)
 	own := []string{spec.EndpointVariable + "={{endpoint}}"}
 	for _, name := range spec.RegistryVariables {
@@ -133,7 +133,7 @@ func (w *World) keepsIn(machine string) (names []string) {
 }
 
 // StoreOn returns the database whose server runs on a machine now.
-func (w *World) StoreOn(m *program.Machine) (stores.Store, bool) {
+func (w *World) StoreOn(m *linux.Machine) (stores.Store, bool) {
 	command, _ := m.Service.Command(m)
 	return stores.Server(m.Programs(), command, m.Service.Port)
 }
@@ -142,7 +142,7 @@ func (w *World) StoreOn(m *program.Machine) (stores.Store, bool) {
 const LongestQuery = 2 * time.Minute
 
 // OutputOf runs a command on a machine, and returns its lines.
-func (w *World) OutputOf(m *program.Machine, command []string) ([]string, error) {
+func (w *World) OutputOf(m *linux.Machine, command []string) ([]string, error) {
 	if !m.Ready() {
 		return nil, fmt.Errorf("%s is not ready", m.Name())
 	}

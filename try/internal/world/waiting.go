@@ -3,7 +3,7 @@ package world
 import (
 	"time"
 
-	"trial/internal/service/sequence"
+	"trial/sim/service/sequence"
 )
 
 // Waiting is the policy by which a run waits for missing effects. The zero value outlasts all timeouts of the clients.

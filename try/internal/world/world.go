@@ -10,17 +10,17 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/internal/program"
-	"trial/internal/program/supervisor"
-	"trial/internal/report/recording"
-	"trial/internal/service/formats"
-	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
-	"trial/internal/service/spec"
 	"trial/sim"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
+	"trial/sim/linux"
+	"trial/sim/linux/supervisor"
+	"trial/sim/report/recording"
+	"trial/sim/service/formats"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/sim/service/spec"
 	"trial/try/internal/ruling"
 )
 
@@ -44,14 +44,14 @@ type Config struct {
 	Branch        *supervisor.Branch // nil in a cold run
 	Detour        *Detour            // nil if there is none, or if it was taken
 	Trace         func(supervisor.Event)
-	Debugger      program.Debugger // nil without one
+	Debugger      linux.Debugger // nil without one
 	Unwatched     bool             // no agent watches the code of the services
 }
 
 // World is the cluster and the programs of one run.
 type World struct {
 	// Refused has the first statement or call of each client that a fault has made fail.
-	Refused []program.Refused
+	Refused []linux.Refused
 	// Reprieve is nil in a run that kills each program after its grace period.
 	Reprieve *Reprieve
 	// NoDeadline says that the guarantee within only requires the outputs, because its time is meant for the usual load and cluster.
@@ -69,13 +69,13 @@ type World struct {
 	Ctx       context.Context
 	Live      *run.Live
 	Stage     *run.Stage
-	Programs  *program.World
+	Programs  *linux.World
 	Witness   *promise.Witness
 	Recording recording.Recording
 	Injector  rounds.Injector
 	faultLog  rounds.FaultLog
-	Services  map[string]*program.Service
-	Machines  []*program.Machine
+	Services  map[string]*linux.Service
+	Machines  []*linux.Machine
 
 	outcome       Outcome
 	begins        []time.Duration // of the first records, and of each round
@@ -85,7 +85,7 @@ type World struct {
 	waits         string
 	host          Host
 
-	client   *program.Node
+	client   *linux.Node
 	admin    *scripted.Admin // see adminClient
 	registry *formats.Registry
 	phase    string
@@ -107,7 +107,7 @@ func New(ctx context.Context, c Config) *World {
 	if c.RealTime {
 		c.Epoch = time.Now().Add(-formingTakes)
 	}
-	r := &World{Config: c, Ctx: ctx, Services: map[string]*program.Service{}, lastRoundWith: map[string]int{}}
+	r := &World{Config: c, Ctx: ctx, Services: map[string]*linux.Service{}, lastRoundWith: map[string]int{}}
 	r.Enter("starting the brokers")
 	return r
 }
@@ -154,7 +154,7 @@ func (w *World) Open(host Host) (err error) {
 	if err != nil {
 		return err
 	}
-	w.Programs, err = program.Open(w.Live, w.programsConfig())
+	w.Programs, err = linux.Open(w.Live, w.programsConfig())
 	if err != nil {
 		return err
 	}
@@ -164,14 +164,14 @@ func (w *World) Open(host Host) (err error) {
 	return err
 }
 
-func (w *World) programsConfig() program.Config {
-	c := program.Config{Users: w.Spec.Users, Epoch: w.Epoch, RealTime: w.RealTime, Patience: w.Patience, Hidden: w.Hidden, Trace: w.Trace, Branch: w.Branch,
-		Shortcuts: program.AllShortcuts, Debugger: w.Debugger, Inherited: w.Spec.Inherited()}
+func (w *World) programsConfig() linux.Config {
+	c := linux.Config{Users: w.Spec.Users, Epoch: w.Epoch, RealTime: w.RealTime, Patience: w.Patience, Hidden: w.Hidden, Trace: w.Trace, Branch: w.Branch,
+		Shortcuts: linux.AllShortcuts, Debugger: w.Debugger, Inherited: w.Spec.Inherited()}
 	if !w.RealPaths && !w.RealTime {
 		c.Paths = w.Spec.FixedPaths()
 	}
 	if w.NoShortcuts {
-		c.Shortcuts = program.NoShortcuts
+		c.Shortcuts = linux.NoShortcuts
 	}
 	for _, p := range w.Spec.Promises {
 		if p.Within > 0 && (c.Within == 0 || p.Within < c.Within) {
@@ -229,8 +229,8 @@ func (w *World) Await(limit time.Duration, done func() bool) bool {
 func (w *World) Sleep(d time.Duration) { w.Await(d, func() bool { return false }) }
 
 // Machine returns the machine of a service with a name, or nil.
-func (w *World) Machine(name string) *program.Machine {
-	if i := slices.IndexFunc(w.Machines, func(m *program.Machine) bool { return m.Name() == name }); i >= 0 {
+func (w *World) Machine(name string) *linux.Machine {
+	if i := slices.IndexFunc(w.Machines, func(m *linux.Machine) bool { return m.Name() == name }); i >= 0 {
 		return w.Machines[i]
 	}
 	return nil

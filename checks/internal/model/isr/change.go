@@ -9,7 +9,7 @@ import (
 	"trial/checks/internal/pace"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/timers"
+	"trial/engine/timers"
 	"trial/internal/xslices"
 )
 

@@ -6,7 +6,7 @@ import (
 	"trial/checks/internal/pace"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // contact is what the active controller has received from a broker.

@@ -8,7 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // coordinator is the broker that coordinates the ids of a partition of __transaction_state or __consumer_offsets.

@@ -9,7 +9,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/engine/kafka/weakness"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // wrongDirs are the replicas of a broker whose log directory in the metadata has been wrong at each heartbeat since

@@ -1,6 +1,6 @@
 package invariant
 
-import "trial/internal/timers"
+import "trial/engine/timers"
 
 // idleScansLimit is in how many scans a coordinator may have an idle log and a committed change that it has not applied.
 // After a write has timed out, it waits until all its records are committed.

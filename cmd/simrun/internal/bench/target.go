@@ -19,7 +19,7 @@ import (
 
 	"trial/host/clients"
 	"trial/internal/freeport"
-	"trial/internal/kafkadist"
+	"trial/sim/kafkadist"
 )
 
 // The kinds of targets.

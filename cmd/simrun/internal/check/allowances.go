@@ -13,8 +13,8 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/weakness"
 	"trial/internal/phrase"
-	"trial/internal/report"
 	"trial/internal/xslices"
+	"trial/sim/report"
 )
 
 // settings returns the configs on which the guarantees of a topic depend.

@@ -21,7 +21,7 @@ import (
 	"trial/host/clients"
 	"trial/host/serve"
 	"trial/internal/input"
-	"trial/internal/testkit/fleet"
+	"trial/sim/testkit/fleet"
 )
 
 // bench is a cluster with quick failovers, and the options of a check of it.

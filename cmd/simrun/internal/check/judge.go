@@ -11,8 +11,8 @@ import (
 	"trial/checks/all"
 	"trial/checks/history"
 	"trial/internal/phrase"
-	"trial/internal/report/timeline"
 	"trial/internal/xslices"
+	"trial/sim/report/timeline"
 )
 
 // Judge checks the history, and writes its timeline below artifacts. file is where the history is saved, or "". An error

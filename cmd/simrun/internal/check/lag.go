@@ -8,7 +8,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/report/timeline"
+	"trial/sim/report/timeline"
 )
 
 // fates is what became of the acknowledged records.

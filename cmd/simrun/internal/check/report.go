@@ -8,8 +8,8 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/phrase"
-	"trial/internal/report"
 	"trial/internal/xslices"
+	"trial/sim/report"
 )
 
 // Verdict is the result of a check.

@@ -18,8 +18,8 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/internal/atomicfile"
-	"trial/internal/report/timeline"
 	"trial/internal/textfile"
+	"trial/sim/report/timeline"
 )
 
 // format is the version of saved histories. A change that an older reader would misunderstand needs the next number.

@@ -15,7 +15,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/report/timeline"
+	"trial/sim/report/timeline"
 )
 
 // A run on three brokers with min.insync.replicas=2, without faults. Do not write it again: later versions must read it.

@@ -11,8 +11,8 @@ import (
 
 	"trial/clock"
 	"trial/host/clients"
-	"trial/internal/report/timeline"
 	"trial/internal/xslices"
+	"trial/sim/report/timeline"
 )
 
 const watchEvery = 200 * time.Millisecond

@@ -15,8 +15,8 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/host/clients"
-	"trial/internal/report/timeline"
 	"trial/internal/xslices"
+	"trial/sim/report/timeline"
 )
 
 // The workloads. The last two are parts of the first that old brokers lack.

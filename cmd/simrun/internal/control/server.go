@@ -16,7 +16,7 @@ import (
 
 	"trial/engine/kafka"
 	"trial/host/serve"
-	"trial/internal/page"
+	"trial/sim/page"
 )
 
 // Server is the HTTP server of --metrics. It listens before the cluster has started, so that

@@ -16,10 +16,10 @@ import (
 	"unicode/utf8"
 
 	"trial/internal/input"
-	"trial/internal/report/failure"
 	"trial/internal/textfile"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/service/failure"
 )
 
 // Shards gets the input first, and takes what comes from the shards of trials.

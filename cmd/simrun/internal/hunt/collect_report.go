@@ -8,8 +8,8 @@ import (
 	"trial/cmd/simrun/internal/planfile"
 	"trial/internal/atomicfile"
 	"trial/internal/input"
-	"trial/internal/service/promise"
 	"trial/sim/cluster/plan"
+	"trial/sim/service/promise"
 )
 
 // Report is the merged output of hunts and runs. Its JSON keys must not change, because users parse them.

@@ -5,11 +5,11 @@ import (
 	"path/filepath"
 	"strings"
 
-	"trial/internal/brokers"
 	"trial/internal/parallel"
-	"trial/internal/report/failure"
+	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/service/failure"
 )
 
 // EngineShrinkBudget is the default limit on the runs for shrinking on another engine, where each may take minutes.

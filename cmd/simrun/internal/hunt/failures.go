@@ -8,15 +8,15 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/explore"
-	"trial/internal/brokers"
 	"trial/internal/parallel"
-	"trial/internal/report/failure"
 	"trial/internal/xslices"
+	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/sim/cluster/shrink"
 	"trial/sim/cluster/situation"
+	"trial/sim/service/failure"
 )
 
 // Failure is a kind of failure, with its first example.

@@ -8,8 +8,8 @@ import (
 	"trial/cmd/simrun/internal/explore"
 	"trial/engine"
 	"trial/engine/kafka"
-	"trial/internal/brokers/firstrun"
-	"trial/internal/brokers/inprocess"
+	"trial/sim/brokers/firstrun"
+	"trial/sim/brokers/inprocess"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )

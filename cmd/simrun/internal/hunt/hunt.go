@@ -8,12 +8,12 @@ import (
 
 	"trial/checks"
 	"trial/cmd/simrun/internal/explore"
-	"trial/internal/brokers"
-	"trial/internal/report/failure"
-	"trial/internal/report/recording"
+	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/situation"
+	"trial/sim/report/recording"
+	"trial/sim/service/failure"
 )
 
 // Config describes a hunt.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"trial/internal/report/failure"
 	"trial/sim/cluster/run"
+	"trial/sim/service/failure"
 )
 
 // finish uses the runs on a described engine that are in progress when the time ends. A standstill makes a run long, so a hunt

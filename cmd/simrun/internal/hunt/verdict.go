@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"trial/internal/phrase"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/sim/report/verdict"
 )
 
 // The runs that a pass of simrun run or hunt needs on another engine, unless the user gives their number.

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/explore"
-	"trial/internal/verdict"
 	"trial/sim/cluster/run"
+	"trial/sim/report/verdict"
 )
 
 // afterRuns returns a hunt that has had some passing runs. Its corpus has the given plans as failures.

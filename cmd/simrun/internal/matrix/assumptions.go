@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/report"
 	"trial/sim/cluster/plan"
+	"trial/sim/report"
 )
 
 // Assumptions returns what the verdicts of some rows take for granted. They affect the keys of the columns.

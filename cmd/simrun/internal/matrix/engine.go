@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/report"
 	"trial/sim/cluster/plan"
+	"trial/sim/report"
 )
 
 // CheckEngine returns an error if a row has a feature that the engine lacks. The engine is nil for Trial's own.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
-	"trial/internal/report"
+	"trial/sim/report"
 )
 
 //go:embed page.html

@@ -13,8 +13,8 @@ import (
 
 	"software.sslmate.com/src/go-pkcs12"
 
+	"trial/host/clientfile"
 	"trial/internal/atomicfile"
-	"trial/internal/clientfile"
 	"trial/internal/textfile"
 	"trial/sim/strimzi"
 )

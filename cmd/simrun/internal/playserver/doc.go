@@ -5,5 +5,5 @@
 //   - one goroutine owns the session, and its time passes only while a page is open
 //   - requests of other web sites are refused
 //
-// Not here: the session (internal/lessons/play), and the page (internal/page).
+// Not here: the session (sim/lessons/play), and the page (sim/page).
 package playserver

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/lessons/play"
-	"trial/internal/page"
+	"trial/sim/lessons/play"
+	"trial/sim/page"
 )
 
 // Server serves the page of a session. One goroutine, Run, owns the session.

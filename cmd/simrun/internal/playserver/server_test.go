@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/lessons/play"
-	"trial/internal/lessons/stories"
 	"trial/sim/cluster/plan"
+	"trial/sim/lessons/play"
+	"trial/sim/lessons/stories"
 )
 
 // playing is the page of a session as a browser sees it.

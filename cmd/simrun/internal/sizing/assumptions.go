@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"trial/internal/amount"
-	"trial/internal/report"
+	"trial/sim/report"
 )
 
 // Defaults of Kafka that large records and slow consumers exceed.

@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/testkit/sweep"
+	"trial/sim/testkit/sweep"
 )
 
 // anySize returns the answer for a random input. ok is false if no cluster is large enough.

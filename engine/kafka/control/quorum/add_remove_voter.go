@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine"
+	"trial/engine/timers"
 	"trial/internal/record"
-	"trial/internal/timers"
 	"trial/internal/wire"
 	"trial/internal/xkerr"
 )

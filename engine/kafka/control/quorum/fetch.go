@@ -11,7 +11,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/plog"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // waitingFetch is a fetch that waits for new records or for a higher high watermark.

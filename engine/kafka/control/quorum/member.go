@@ -9,7 +9,7 @@ import (
 	"trial/engine/kafka/internal/peer"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // TopicID is the well-known id of the metadata topic (Uuid.METADATA_TOPIC_ID).

@@ -9,7 +9,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/ondemand"
-	"trial/internal/timers"
+	"trial/engine/timers"
 	"trial/internal/wire"
 	"trial/internal/xkerr"
 )

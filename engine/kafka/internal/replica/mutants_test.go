@@ -7,8 +7,8 @@ import (
 
 	"trial/clock"
 	"trial/internal/mutant"
-	"trial/internal/testkit/sweep"
 	"trial/sim/testhost"
+	"trial/sim/testkit/sweep"
 )
 
 // The checker of the property test must find each mutant within a few thousand

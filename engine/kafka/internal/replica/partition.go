@@ -4,8 +4,8 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
+	"trial/engine/timers"
 	"trial/internal/must"
-	"trial/internal/timers"
 )
 
 // Role is the role of a replica in its partition.

@@ -10,7 +10,7 @@ import (
 	"trial/disk/simdisk"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/testkit/sweep"
+	"trial/sim/testkit/sweep"
 )
 
 // recordChecker is a checker for properties that all replicas must have at all times.

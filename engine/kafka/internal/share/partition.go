@@ -14,7 +14,7 @@ import (
 	"trial/engine/kafka/internal/share/state"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
-	"trial/internal/timers"
+	"trial/engine/timers"
 	"trial/internal/xkerr"
 )
 

@@ -14,10 +14,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/access"
+	"trial/checks/wiretap"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/wiretap"
 	"trial/sim"
 	"trial/sim/cluster/world"
 )

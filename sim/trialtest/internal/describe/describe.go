@@ -9,7 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/internal/phrase"
-	"trial/internal/report"
+	"trial/sim/report"
 	"trial/sim/trialrun"
 )
 

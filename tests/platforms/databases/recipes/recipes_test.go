@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/manual"
-	"trial/internal/testkit/sweep"
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/manual"
+	"trial/sim/testkit/sweep"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/example"
 	"trial/tests/internal/suite"
 	"trial/tests/internal/trials"

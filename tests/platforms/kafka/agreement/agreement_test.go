@@ -20,9 +20,9 @@ import (
 	"testing"
 
 	"trial/internal/atomicfile"
-	"trial/internal/brokers"
 	"trial/internal/lessgc"
 	"trial/internal/xslices"
+	"trial/sim/brokers"
 	"trial/sim/cluster/compare"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"

@@ -18,7 +18,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"trial/internal/testkit/servetest"
+	"trial/sim/testkit/servetest"
 	"trial/tests/internal/secure"
 	"trial/tests/internal/suite"
 )

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/testkit/servetest"
-	"trial/internal/testkit/tlstest"
+	"trial/sim/testkit/servetest"
+	"trial/sim/testkit/tlstest"
 	"trial/tests/internal/secure"
 )
 

@@ -1,5 +1,5 @@
-// Package engines shows that a copy of a started Apache Kafka behaves as the original. Run it after a change of internal/brokers, or of the
-// snapshots of internal/program/supervisor.
+// Package engines shows that a copy of a started Apache Kafka behaves as the original. Run it after a change of sim/brokers, or of the
+// snapshots of sim/linux/supervisor.
 package engines
 
 import (
@@ -7,7 +7,7 @@ import (
 	"io"
 	"testing"
 
-	"trial/internal/brokers"
+	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )

@@ -8,7 +8,7 @@
 // (libs of a release of Kafka 4.4).
 //
 // TestKafkaAnswersAlike records the responses of Kafka to sequences of requests in virtual time, and compares those of
-// Trial's engine with them (internal/brokers/oracle). Environment variables configure it:
+// Trial's engine with them (sim/brokers/oracle). Environment variables configure it:
 //
 //	INTEROP_SEED=2               the first seed
 //	INTEROP_SEEDS=10             the number of seeds (1)

@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/testkit/servetest"
+	"trial/sim/testkit/servetest"
 )
 
 // loadLimit is the time limit for writing a load or reading a cluster.

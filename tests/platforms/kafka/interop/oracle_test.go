@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"trial/internal/brokers"
-	"trial/internal/brokers/oracle"
+	"trial/sim/brokers"
+	"trial/sim/brokers/oracle"
 	"trial/tests/internal/sequences"
 )
 

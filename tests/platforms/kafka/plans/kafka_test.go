@@ -1,5 +1,5 @@
 // Package plans shows that stored plans and generated rounds run on releases of Apache Kafka and ZooKeeper in the simulation.
-// Run it after a change of internal/brokers, of the supervisor, or of the plans in seeds/kafka and seeds/zookeeper.
+// Run it after a change of sim/brokers, of the supervisor, or of the plans in seeds/kafka and seeds/zookeeper.
 package plans
 
 import (
@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/brokers"
 	"trial/internal/lessgc"
+	"trial/sim/brokers"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/tests/internal/planrun"

@@ -4,7 +4,7 @@ import (
 	"io"
 	"testing"
 
-	"trial/internal/brokers"
+	"trial/sim/brokers"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/tests/internal/planrun"

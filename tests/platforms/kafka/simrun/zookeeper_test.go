@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/brokers"
-	"trial/internal/lessons/stories"
-	"trial/internal/testkit/trytest"
+	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
+	"trial/sim/lessons/stories"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/suite"
 	"trial/tests/internal/trials"
 )

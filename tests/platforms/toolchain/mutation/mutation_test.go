@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testkit/trytest"
+	"trial/sim/testkit/trytest"
 	"trial/tests/internal/suite"
 	"trial/tools/mutation/planted"
 )

@@ -6,7 +6,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/coord"
-	"trial/internal/timers"
+	"trial/engine/timers"
 )
 
 // The topic has neither compaction nor retention, because an update needs all records since its snapshot.

@@ -1,6 +1,0 @@
-//go:build linux && (amd64 || arm64)
-
-package program
-
-func (c virtualComputer) dir() string          { return c.m.Release().Dir }
-func (c virtualComputer) assumeSynced(on bool) { c.AssumeSynced(on) }

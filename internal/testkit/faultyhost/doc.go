@@ -1,4 +1,0 @@
-// Package faultyhost runs a test as on a computer that accepts a system call and does not apply it. It needs Linux.
-//
-// Not here: the probe that notices this (internal/program/supervisor).
-package faultyhost

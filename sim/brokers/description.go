@@ -1,0 +1,194 @@
+package brokers
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+
+	"go.yaml.in/yaml/v3"
+
+	"trial/internal/yamlfile"
+	"trial/sim/cluster/plan"
+	"trial/sim/kafkadist"
+)
+
+// description says how to run the nodes of an engine. docs/reference/engines.md explains its keys.
+type description struct {
+	Kafka      string              `yaml:"kafka"`
+	Metadata   plan.MetadataSource `yaml:"metadata"`
+	Logs       string              `yaml:"logs"`
+	Brokers    int32               `yaml:"max_brokers"`
+	Durability plan.Durability     `yaml:"durability"`
+	Node       *role               `yaml:"node"`
+	ZooKeeper  *role               `yaml:"zookeeper"`
+
+	// A MachineReader reads these keys.
+	Services yaml.Node `yaml:"services"`
+	Volumes  yaml.Node `yaml:"volumes"`
+	machines Machines
+	data     string // replaces Values.Data, unless it is empty
+
+	dir     string // in which the commands run
+	version kafkadist.Version
+	java    *java // nil unless the engine is a release of Apache Kafka
+}
+
+// role describes the broker or the ZooKeeper server of an engine. Commands and files are templates for Values.
+type role struct {
+	Files     map[string]string `yaml:"files"`
+	Format    string            `yaml:"format"`
+	Formatted string            `yaml:"formatted"`
+	Start     string            `yaml:"start"`
+	Stop      string            `yaml:"stop"`
+	Ready     string            `yaml:"ready"`
+	Port      *int              `yaml:"port"`
+	Keys      machineKeys       `yaml:",inline"`
+
+	env   []string // see Machines
+	image *Image
+	ready *regexp.Regexp // nil: the node is ready when it listens
+}
+
+var stopSignals = map[string]syscall.Signal{"": syscall.SIGTERM, "SIGTERM": syscall.SIGTERM, "SIGINT": syscall.SIGINT, "SIGKILL": syscall.SIGKILL}
+
+func parseDescription(text, dir string) (*description, error) {
+	d := &description{Kafka: "4.0", Metadata: plan.FromRequests, Logs: "own", Durability: plan.InISR, dir: dir}
+	_, err := yamlfile.Decode(text, d)
+	if err != nil {
+		return nil, err
+	}
+	switch d.version, err = kafkadist.ParseVersion(d.Kafka); {
+	case err != nil:
+		return nil, fmt.Errorf("kafka: %w", err)
+	case checkRelease(d.version, false) != nil:
+		return nil, fmt.Errorf("kafka: %w", checkRelease(d.version, false))
+	case d.Node == nil:
+		return nil, errors.New("the key node is missing; the smallest description is: node: {start: COMMAND}")
+	case !slices.Contains([]plan.MetadataSource{plan.FromKRaft, plan.FromZooKeeper, plan.FromRequests}, d.Metadata):
+		return nil, fmt.Errorf("metadata: %q is none of kraft, zookeeper, requests", d.Metadata)
+	case d.Logs != "own" && d.Logs != "kafka":
+		return nil, fmt.Errorf("logs: %q is neither kafka nor own", d.Logs)
+	case d.Metadata == plan.FromKRaft && d.Logs != "kafka":
+		return nil, errors.New("metadata: kraft needs logs: kafka, because the run reads the metadata log")
+	case d.Metadata == plan.FromZooKeeper && d.ZooKeeper == nil:
+		return nil, errors.New("metadata: zookeeper needs the key zookeeper, which describes its servers")
+	case !slices.Contains(plan.Durabilities, d.Durability):
+		return nil, fmt.Errorf("durability: %q is none of isr, sync, quorum, store, memory", d.Durability)
+	case d.ZooKeeper != nil && d.ZooKeeper.Keys.given():
+		return nil, errors.New("zookeeper: only a node has environment, env_file, image, build and user; a server that needs them can be one of the services")
+	case d.ZooKeeper != nil && d.ZooKeeper.Port != nil:
+		return nil, fmt.Errorf("zookeeper: only a node has a port; ZooKeeper must listen at %d", zooKeeperPort)
+	case d.Brokers < 0:
+		return nil, fmt.Errorf("max_brokers: %d is negative; leave it out if there is no limit", d.Brokers)
+	}
+	return d, cmp.Or(d.Node.check("node"), d.ZooKeeper.check("zookeeper"))
+}
+
+var unknownValue = regexp.MustCompile(`^template: ([^:]+).* field (\w+) in type brokers.Values`)
+
+var unknownFunction = regexp.MustCompile(`function "\w+" not defined`)
+
+var fileName = regexp.MustCompile(`^\w[\w.-]*$`)
+
+func (r *role) check(key string) (err error) {
+	switch {
+	case r == nil:
+		return nil
+	case strings.TrimSpace(r.Start) == "" && !r.Keys.hasImage():
+		return fmt.Errorf("%s: the key start is missing; it has the command of the server", key)
+	case (r.Format == "") != (r.Formatted == ""):
+		return fmt.Errorf("%s: format and formatted belong together: a command, and a file that it writes to each volume", key)
+	case r.Port != nil && (*r.Port < 1 || *r.Port > math.MaxUint16):
+		return fmt.Errorf("%s: port: %d is not from 1 to 65535; it is the port for Kafka's clients, 9092 by default", key, *r.Port)
+	case stopSignals[r.Stop] == 0:
+		return fmt.Errorf("%s: stop: %q is none of SIGTERM, SIGINT, SIGKILL", key, r.Stop)
+	case slices.ContainsFunc(slices.Collect(maps.Keys(r.Files)), func(name string) bool { return !fileName.MatchString(name) }):
+		return fmt.Errorf("%s: files: a name has only letters, digits, _, . and -; all files are in {{.Config}}", key)
+	}
+	if r.Ready != "" {
+		if r.ready, err = regexp.Compile(r.Ready); err != nil {
+			return fmt.Errorf("%s: ready: %w", key, err)
+		}
+	}
+	if r.Keys.hasImage() { // its command may be that of the image, which is not read yet
+		return nil
+	}
+	return r.checkTemplates(key)
+}
+
+// port returns the port for clients.
+func (r *role) port() uint16 {
+	if r != nil && r.Port != nil {
+		return uint16(*r.Port)
+	}
+	usual, _ := plan.Ports(nil)
+	return usual
+}
+
+func (r *role) checkTemplates(key string) error {
+	if _, err := r.render(valuesOf(&plan.Plan{Brokers: 1}, 1)); err != nil {
+		if m := unknownValue.FindStringSubmatch(err.Error()); m != nil {
+			err = fmt.Errorf("%s: there is no value .%s; there are %s", m[1], m[2], valueNames())
+		} else if unknownFunction.MatchString(err.Error()) {
+			err = fmt.Errorf("%w; a value begins with a dot, as in {{.Host}}, and the host name of a service is its name", err)
+		}
+		return fmt.Errorf("%s: %w", key, err)
+	}
+	return nil
+}
+
+// launch is a role for one start of one node.
+type launch struct {
+	format, start []string          // format is nil if the role has none
+	files         map[string][]byte // by their absolute paths
+	env           []string
+}
+
+func (r *role) render(v Values) (l launch, err error) {
+	expand := func(name, text string) string {
+		text, wrong := expandTemplate(name, text, v)
+		err = cmp.Or(err, wrong)
+		return text
+	}
+	command := func(name, text string) []string {
+		if r.image == nil {
+			return shell(expand(name, text))
+		}
+		args, wrong := r.image.Split(expand(name, text))
+		err = cmp.Or(err, wrong)
+		return args
+	}
+	l = launch{format: command("format", r.Format), start: command("start", r.Start), files: map[string][]byte{}}
+	if r.image != nil && l.start == nil {
+		l.start = r.image.Command
+	}
+	for _, variable := range r.env {
+		l.env = append(l.env, expand("environment", variable))
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.Files)) {
+		l.files[v.Config+"/"+name] = []byte(expand(name, r.Files[name]))
+	}
+	if err == nil && len(l.start) == 0 {
+		err = fmt.Errorf("start: the command is empty for %s", v.Host)
+	}
+	return l, err
+}
+
+var script = regexp.MustCompile(`[\n;&|]|^(exec\s|\w+=)`)
+
+// shell returns the arguments for a command. A simple one replaces the shell, so that it gets the signal to stop.
+func shell(command string) []string {
+	switch command = strings.TrimSpace(command); {
+	case command == "":
+		return nil
+	case !script.MatchString(command):
+		command = "exec " + command
+	}
+	return []string{"/bin/sh", "-c", command}
+}

@@ -1,0 +1,144 @@
+package baseline
+
+import (
+	"cmp"
+	"slices"
+
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/linux/exits"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/identity"
+)
+
+// version returns the service.Version that wrote an entry.
+func (e Entry) version() int { return cmp.Or(e.Version, e.guessedVersion()) }
+
+// predates reports whether the search that wrote an entry lacked the scenario or the timing of a run.
+func (e Entry) predates(seen Entry) bool { return seen.Since > e.version() }
+
+// CoversOnlyByAge reports whether an entry covers a run only because its scenario or timing is newer than the entry.
+func (e Entry) CoversOnlyByAge(seen Entry) bool {
+	old := seen
+	old.Since = 0
+	return e.predates(seen) && e.Covers(seen) && !e.Covers(old)
+}
+
+// mayBlameOther reports whether an accepted entry may name another service than the one whose bug it was recorded for. Only a run shows
+// that a test has a pipeline.
+func (e Entry) mayBlameOther(seen Entry) bool {
+	return e.Accepted != "" && seen.Pipeline && e.Version < service.PipelinesTraced
+}
+
+// OldBaseline is the code of the notes about an old entry that may hide a new bug.
+const OldBaseline = "old-baseline"
+
+const howToRefresh = "remove the entry, rerun with --keep-going (Config.KeepGoing in a Go test), and run the last accept command in the report"
+
+// RefreshNote is for a search in which an Occurrence is Later.
+func RefreshNote() verdict.Note {
+	return verdict.Notef(OldBaseline, "an accepted bug also occurs in scenarios that are newer than its entry in %s; it stays accepted there, "+
+		"but may hide a new bug; to refresh the file, %s", FileName, howToRefresh)
+}
+
+// Notes returns a note if entries keep the wider rules of a release that wrote no version.
+func (l List) Notes() []verdict.Note {
+	n := xslices.Count(l.Accepted(), func(e Entry) bool {
+		isWide := !e.IsExact() || e.isEarly() && e.Known == "" && !e.isLimited() || e.Kind == identity.WrongResult && e.Version == 0
+		return isWide && !e.FailsNoRun() && !e.isOfBroker()
+	})
+	if n == 0 {
+		return nil
+	}
+	return []verdict.Note{verdict.Notef(OldBaseline, "%s accepts %s without a situations:, under: or observed: list, which may hide new bugs; to tighten that, %s",
+		FileName, phrase.Count(n, "failure"), howToRefresh)}
+}
+
+// guessedVersion is 2 for an entry with something that version 1 never wrote. Other entries of the two versions look alike.
+func (e Entry) guessedVersion() int {
+	kinds := []identity.Symptom{Incomplete, identity.Symptom(exits.NeedlessExit), identity.Symptom(exits.DataRace)}
+	if len(e.Under) > 0 || slices.ContainsFunc(e.Situations, service.NamesWindow) || slices.Contains(kinds, e.Kind) {
+		return 2
+	}
+	return 1
+}
+
+// unnamedProblems were plain failures in some releases, so their entries lack the id.
+var unnamedProblems = []string{"librdkafka-static-fenced", "kafka-go-frozen-broker", "kafkajs-frozen-broker"}
+
+// The signs that a failure can have, by the cause that an entry without a version has, or else by its step.
+var (
+	redeliveredOnly = []identity.Sign{identity.Redelivered}
+	signsOfCause    = map[identity.Cause][]identity.Sign{
+		identity.EarlyRelease: {identity.Consumed}, Dropped: {identity.Failed}, "weak-acks": {identity.Unreplicated},
+		"starts-at-end": {identity.Reset}, "missed-truncation": {identity.Unread}, "producer-not-idempotent": {identity.DeliveredOnce},
+		"no-transaction": redeliveredOnly, "no-commit-at-revocation": redeliveredOnly, "commit-too-low": redeliveredOnly,
+		"offsets-outside-transaction": redeliveredOnly, "no-fencing": redeliveredOnly,
+	}
+	signsOfStep = map[identity.Step][]identity.Sign{
+		"":                  {identity.Pending, identity.Reset, identity.Unread, identity.Consumed},
+		identity.InLog:      {identity.Pending, identity.Unread, identity.Consumed},
+		identity.AtDelivery: {identity.Pending, identity.Reset, identity.Unread},
+		identity.AtOutput:   {identity.Pending, identity.Consumed},
+		identity.InStore:    {identity.Pending, identity.Consumed},
+	}
+)
+
+// converted returns an entry in the terms that runs have. One without a version has a cause and a step in place of signs, and may have
+// files in place of lines. The file does not change.
+func (e Entry) converted() Entry {
+	if e.Version > 0 || e.FailsNoRun() || e.isOfBroker() {
+		return e
+	}
+	signs, isListed := signsOfCause[e.Cause]
+	if !isListed || e.Unproven || !e.IsExact() { // it also stood for records that did not prove its cause
+		signs = slices.Concat(signs, e.possibleSigns())
+	}
+	if e.Cause == "starts-at-end" && len(e.At) == 0 { // the only sign of a share group
+		signs = append(slices.Clip(signs), identity.Consumed)
+	}
+	if e.Kind == identity.WrongResult {
+		signs = append(slices.Clip(signs), identity.TooHigh, identity.TooLow, identity.MissingRows, identity.ExtraRows)
+	}
+	e.Observed, e.ProvesLine = xslices.Union(e.Observed, signs), e.Cause != "" && !e.isLimited()
+	e.AnyPlace = !e.IsExact() || e.Kind == identity.Lost && e.Cause != "" && !isListed
+	if e.Accepted != "" && !e.IsExact() && len(e.Code) > 0 {
+		e.At, e.AnyPlace = wholeFiles(e.Code), false
+	}
+	return e
+}
+
+// wholeFiles returns the places for the files of some roles. Runs with one bug show different roles, so the others may be in any of them.
+func wholeFiles(byRole map[string][]string) (at []Place) {
+	all := xslices.Union(xslices.Map(roles, func(role string) []string { return byRole[role] })...)
+	for _, role := range append([]string{unusualRole}, roles...) {
+		files := byRole[role]
+		if len(files) == 0 {
+			files = all
+		}
+		for _, file := range files {
+			at = append(at, Place{Role: role, File: file, WholeFile: true})
+		}
+	}
+	return at
+}
+
+// possibleSigns returns those of a failure without a cause at the step of the entry.
+func (e Entry) possibleSigns() []identity.Sign {
+	if e.Kind == identity.Repeated {
+		return []identity.Sign{identity.Redelivered, identity.DeliveredOnce}
+	}
+	signs, isListed := signsOfStep[e.Step]
+	if !isListed {
+		signs = []identity.Sign{identity.Consumed}
+	}
+	if e.Cause == "" { // no release had a cause for acks=0
+		signs = append(slices.Clip(signs), identity.Unreplicated)
+	}
+	// The first release had no cause for an error before the loss, and later ones named only the other cause if there were two.
+	if slices.Contains(signs, identity.Consumed) && (!e.IsExact() || e.Cause != "" && e.Cause != identity.EarlyRelease) {
+		signs = append(slices.Clip(signs), identity.Failed)
+	}
+	return signs
+}

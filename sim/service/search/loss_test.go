@@ -1,0 +1,40 @@
+package search
+
+import (
+	"testing"
+
+	"trial/internal/xslices"
+	"trial/sim/report/verdict"
+	"trial/sim/service/baseline"
+)
+
+// Earlier releases wrote the same entry for a loss, whether it was a failure or the warning of an advisory scenario.
+func TestEachStoredBaselineAcceptsALossInAnAdvisoryScenario(t *testing.T) {
+	for _, format := range []string{"wide", "exact", "under", "version-3", "version-4"} {
+		stored, err := baseline.Read("../../../tests/e2e/simrun/testdata/stored/baselines/" + format + "/accepted.yaml")
+		if err != nil || len(stored) != 1 {
+			t.Fatal(stored, err)
+		}
+		e := &stored[0]
+		if e.IsExact() {
+			e.Situations = []string{"tombstone"}
+		}
+		x := &script{habit: only(works), after: func(o *Outcome) {
+			if nameOf(o.Attempt) == "tombstone" {
+				o.Result, o.Key = Fail, "lost"
+				o.Mistake = baseline.Entry{Kind: e.Kind, Promise: e.Promise, Service: e.Service, Step: e.Step, Cause: e.Cause, Needs: e.Needs,
+					At: xslices.Filter(e.At, func(p baseline.Place) bool { return p.Role == "commit" }), Observed: e.Observed, Harm: loss.Harm}
+			}
+		}}
+		for want, list := range map[verdict.Verdict]baseline.List{verdict.Pass: stored, verdict.Fail: nil} {
+			if s := x.search(t.Context(), Plan{Selection: []string{"likely"}, Mistakes: list}); verdictOf(s) != want || len(s.Offers) > 0 {
+				t.Errorf("%s: %v with the warnings %v, want %v", format, verdictOf(s), s.Offers, want)
+			}
+		}
+		odd := *e
+		odd.Harm, odd.NewlyOdd = "odd-loss", true
+		if !e.Covers(odd) {
+			t.Errorf("%s doesn't accept the loss with its new harm", format)
+		}
+	}
+}

@@ -1,0 +1,20 @@
+package search
+
+import (
+	"testing"
+
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+)
+
+func TestAKeptFailureThatNeedsShortTCPTimeoutsStillFails(t *testing.T) {
+	for text, fails := range map[string]bool{"1s cut app-1 | n1 for 70s": true, "1s pause n1 for 70s": false} {
+		e := loss
+		e.Situation, e.Faults = "an old one", text
+		x := &script{habit: only(loses, e.Situation), needs: service.ShortTCPTimeouts}
+		s := x.search(t.Context(), Plan{Kept: []Kept{{Entry: e}}})
+		if got := verdictOf(s); fails != (got == verdict.Fail) {
+			t.Errorf("%s: %v", text, got)
+		}
+	}
+}

@@ -1,0 +1,80 @@
+package search
+
+import (
+	"context"
+	"testing"
+
+	"trial/engine/kafka/weakness"
+	"trial/sim/report/verdict"
+	"trial/sim/service"
+	"trial/sim/service/baseline"
+)
+
+// unlucky is a correct service whose lost records are inside the range of a weakness.
+type unlucky struct {
+	*script
+	isUnavoidable bool
+}
+
+var missingMarker = baseline.Entry{Kind: loss.Kind, Promise: loss.Promise, Harm: loss.Harm, Known: string(weakness.MissingMarker)}
+
+func (x unlucky) Run(ctx context.Context, a Attempt) *Outcome {
+	o := x.script.Run(ctx, a)
+	if o.Result == Fail {
+		o.Mistake, o.Unavoidable = missingMarker, x.isUnavoidable
+	}
+	return o
+}
+
+func TestOnlyGeneratedFaultsMakeAWeaknessAFindingAboutKafka(t *testing.T) {
+	const name = "app: kill after commit"
+	seeds, quick := Seeds{Count: 3, Least: 3}, service.Selection{service.QuickList}
+	stored := func(e baseline.Entry) []Kept {
+		a, _ := new(script).Parse(7, "1s kill n1 for 1s")
+		return []Kept{{Entry: e, Stored: &a, Aim: func(*Outcome) []Attempt { return nil }}}
+	}
+	for _, c := range []struct {
+		name        string
+		plan        Plan
+		reaches     []string
+		isAvoidable bool
+		want        verdict.Verdict
+	}{
+		{"a seed", Plan{Seeds: seeds}, []string{"seed 1"}, false, verdict.Pass},
+		{"most seeds", Plan{Seeds: seeds}, []string{"seed 0", "seed 1"}, false, verdict.Incomplete},
+		{"an avoidable one", Plan{Seeds: seeds}, []string{"seed 1"}, true, verdict.Fail},
+		{"written faults", Plan{Seeds: seeds, Given: "1s stop n1"}, []string{"seed 1"}, false, verdict.Fail},
+		{"a replay", Plan{Seeds: seeds, Replays: true}, []string{"seed 1"}, false, verdict.Fail},
+		{"a scenario", Plan{Selection: quick}, []string{name}, false, verdict.Pass},
+		{"an avoidable one in a scenario", Plan{Selection: quick}, []string{name}, true, verdict.Fail},
+		{"a named scenario", Plan{Selection: service.Selection{name}}, []string{name}, false, verdict.Fail},
+		{"a named family", Plan{Selection: service.Selection{string(service.Ends)}}, []string{name}, false, verdict.Fail},
+		{"the regression case of a bug", Plan{Seeds: seeds, Kept: stored(loss)}, []string{"seed 7"}, false, verdict.Incomplete},
+		{"a regression case for it", Plan{Seeds: seeds, Kept: stored(missingMarker)}, []string{"seed 7"}, false, verdict.Fail},
+	} {
+		x := &script{habit: only(loses, c.reaches...)}
+		x.as = unlucky{x, !c.isAvoidable}
+		s := x.search(t.Context(), c.plan)
+		if got := verdictOf(s); got != c.want || !x.ended[c.reaches[0]] {
+			t.Errorf("%s: got %v, want %v, after %q with %+v", c.name, got, c.want, x.order, s.Facts())
+		}
+		if warned := s.Situations.Coverage.With(service.Failed); c.want.IsGreen() && (len(warned) == 0 || !warned[0].Apart()) {
+			t.Errorf("%s: no warning in %+v", c.name, s.Situations.Coverage)
+		}
+	}
+}
+
+func TestAnAcceptedWeaknessHidesNoBugWithTheSameFacts(t *testing.T) {
+	p := Plan{Seeds: Seeds{Count: 3, Least: 3}}
+	accepted := p.Entry(missingMarker, Attempt{Seed: 1})
+	accepted.Accepted, accepted.Faults, accepted.Needs = "Kafka's", "1s kill n1 for 1s", loss.Needs
+	p.Mistakes = baseline.List{accepted}
+	x := &script{habit: only(loses, "seed 1")}
+	if got := verdictOf(x.search(t.Context(), p)); got != verdict.Fail {
+		t.Errorf("the bug: %v", got)
+	}
+	x.as = unlucky{x, false}
+	if got := verdictOf(x.search(t.Context(), p)); got != verdict.Pass {
+		t.Errorf("the weakness: %v", got)
+	}
+}
