@@ -9,7 +9,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine/kafka/weakness"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Violation reports that a rule does not hold. It is printed for the user.

@@ -5,7 +5,7 @@ import (
 	"regexp"
 
 	"trial/clock"
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 )
 
 // RuleKind reports one kind of violation of a rule.

@@ -5,8 +5,8 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/record"
-	"trial/internal/wire"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/wire"
 )
 
 // Special offsets of ListOffsets. The first two are also start offsets of an assignment.

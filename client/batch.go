@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"trial/clock"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // batch is a record batch of a producer, with its messages, until it is completed.

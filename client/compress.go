@@ -1,8 +1,8 @@
 package client
 
 import (
-	"trial/internal/record"
-	"trial/internal/record/codec"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/record/codec"
 )
 
 // Codec is a value of compression.type, numbered as in Kafka's batches.

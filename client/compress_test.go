@@ -12,7 +12,7 @@ import (
 	"trial/checks/history"
 	"trial/client"
 	"trial/clock"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 var codecs = []client.Codec{record.None, record.Gzip, record.Snappy, record.LZ4, record.Zstd}

@@ -6,7 +6,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/timers"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 type connState uint8

@@ -11,7 +11,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // fill appends n records to a partition in batches, as its leader would.

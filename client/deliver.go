@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 func newCompletedFetch(a *assignment, p *kmsg.FetchResponseTopicPartition, fr *responseBuffer, committed bool) *completedFetch {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // Errors of a request or a call, in addition to the errors of the connection and Kafka's error

@@ -8,8 +8,8 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/record"
-	"trial/internal/wire"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/wire"
 )
 
 // cluster is a model of Kafka brokers as a client sees them. It has one log per partition, in

@@ -3,7 +3,7 @@ package client_test
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // fakeTxns is a transaction coordinator with responses set by the test. For each kind of request it

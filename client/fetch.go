@@ -8,7 +8,7 @@ import (
 
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // fetchTopicIDs is the first version of Fetch that names topics by id.

@@ -2,7 +2,7 @@ package client
 
 import (
 	"trial/checks/history"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // AnyPartition lets the partitioner choose.

@@ -3,8 +3,8 @@ package client
 import (
 	"slices"
 
+	"trial/internal/kafka/record"
 	"trial/internal/mutant"
-	"trial/internal/record"
 )
 
 // bugBLD13 is the mutant BLD-13 (librdkafka 140eb1169): an abort marker always ends the next aborted

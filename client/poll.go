@@ -3,7 +3,7 @@ package client
 import (
 	"errors"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // pollState is the state of a consumer whose program polls.

@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // produceTopicIDs is the first version of Produce with topic ids instead of names.

@@ -2,7 +2,7 @@ package client
 
 import (
 	"trial/checks/history"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // rememberedBatches is the number of recent batches that a broker stores for each producer in a

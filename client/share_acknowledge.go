@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // shareAcks are acknowledgements in one partition, for the broker that has locked their records.

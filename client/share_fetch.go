@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
-	"trial/internal/record"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/xkerr"
 )
 
 // shareSession is the share session with one broker (ShareSessionHandler). It has one request in flight at a time.

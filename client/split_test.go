@@ -10,7 +10,7 @@ import (
 	"trial/checks/history"
 	"trial/client"
 	"trial/clock"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // Batches that are too large for the broker arrive in parts, once and in order.

@@ -8,7 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // World is the simulation to which a schedule is applied. Nodes have the names of the text: n1 for

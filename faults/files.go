@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // FileFault limits a fault to operations on files. The fault begins with the next such operation.

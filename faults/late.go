@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Change is what happens before a late message arrives. Most are changes of a node's role or incarnation: "kill of

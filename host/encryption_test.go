@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"trial/engine"
-	"trial/internal/freeport"
+	"trial/internal/machine/freeport"
 	"trial/sim/testkit/enginetest"
 	"trial/sim/testkit/tlstest"
 )

@@ -8,7 +8,7 @@ import (
 	"go.uber.org/goleak"
 
 	"trial/engine"
-	"trial/internal/freeport"
+	"trial/internal/machine/freeport"
 	"trial/sim/testkit/enginetest"
 )
 

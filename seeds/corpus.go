@@ -19,7 +19,7 @@ import (
 	"strings"
 
 	"trial/checks"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/seeds/expect"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"

@@ -1,5 +1,5 @@
 package seeds
 
-import "trial/internal/lessgc"
+import "trial/internal/machine/lessgc"
 
 func init() { lessgc.Set() }

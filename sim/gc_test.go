@@ -1,5 +1,5 @@
 package sim_test
 
-import "trial/internal/lessgc"
+import "trial/internal/machine/lessgc"
 
 func init() { lessgc.Set() }

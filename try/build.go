@@ -8,7 +8,7 @@ import (
 	"reflect"
 	"runtime/debug"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/sim/service/gobuild"
 )
 

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/testcache"
+	"trial/internal/machine/testcache"
 )
 
 // stopTime is longer than simrun's own limit for a clean stop.

@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/atomicfile"
-	"trial/internal/escape"
+	"trial/internal/file/atomicfile"
+	"trial/internal/text/escape"
 )
 
 // Test tests a service. Unless the verdict is Pass or Incomplete, it fails the test with the report and stops it. An

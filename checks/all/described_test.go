@@ -11,7 +11,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/internal/histest"
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Each history violates a guarantee on Kafka, except where kafka is "".

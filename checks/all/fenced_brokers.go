@@ -5,7 +5,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // listedBrokers has the sets of unfenced brokers that a client may have seen in its metadata.

@@ -11,7 +11,7 @@ import (
 	"trial/checks/internal/blackbox"
 	"trial/checks/internal/whitebox/allowedloss"
 	"trial/clock"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // CheckHistory runs the black-box checkers alone, for a cluster of which only clients have observed something. The report

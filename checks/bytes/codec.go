@@ -11,7 +11,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/pierrec/lz4/v4"
 
-	"trial/internal/reuse"
+	"trial/internal/data/reuse"
 )
 
 // maxRecords is the maximum size of the decompressed records of a batch.

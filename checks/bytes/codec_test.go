@@ -10,7 +10,7 @@ import (
 	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // These decoders read what the engine compresses, with the same records.

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 func TestTransactionalIDsReadAsKmsgWritesThem(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 	"fmt"
 
 	"trial/clock"
-	"trial/internal/prefetch"
+	"trial/internal/data/prefetch"
 )
 
 // RecordID identifies one record permanently. It does not depend on producer ids, epochs and sequence

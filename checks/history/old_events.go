@@ -4,7 +4,7 @@ import (
 	"iter"
 	"slices"
 
-	"trial/internal/prefetch"
+	"trial/internal/data/prefetch"
 )
 
 const blockEvents = 128 // events that are packed together

@@ -1,6 +1,6 @@
 package history
 
-import "trial/internal/table"
+import "trial/internal/data/table"
 
 // Redeliveries are the records that one consumer has received from one partition. A consumer that starts
 // from the beginning again and again would fill the history with equal events. A record that it gets again,

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/control/image"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // recordLimits are the configs by which a leader validates the batches of a topic (LogValidator).

@@ -8,7 +8,7 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // checkAssignment checks G13: a target assignment is as balanced and as sticky as its assignor promises.

@@ -8,7 +8,7 @@ import (
 
 	"trial/engine/kafka/group/assign"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/testkit/sweep"
 )
 

@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 type apis = []kmsg.Key

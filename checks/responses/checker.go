@@ -41,7 +41,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/view"
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 )
 
 // Config describes the cluster.

@@ -13,8 +13,8 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
-	"trial/internal/wire"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/wire"
 )
 
 // bench is one broker with the topic t, whose log has the offsets from 5 to 9.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 var (

@@ -9,7 +9,7 @@ import (
 
 	"trial/checks"
 	"trial/engine/kafka/control/image"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // agrees requires an image for which differs returns no difference (R3).

@@ -8,7 +8,7 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // Fatal is an error after which a client has given up its consumer or producer.

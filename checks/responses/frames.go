@@ -10,7 +10,7 @@ import (
 	"trial/checks/internal/model/traffic"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // Frame is a request when it arrives at a node, or a response when it leaves the node.

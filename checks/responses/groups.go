@@ -13,7 +13,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // groupTypes is a set of the protocols with which members have tried to join a group.

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/control/image"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // repeats reports whether two elements of a list have the same key.

@@ -8,9 +8,9 @@ import (
 
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
-	"trial/internal/wire"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/wire"
 )
 
 // Produce and Fetch are most of all responses, so their error codes are read without reflection.

@@ -12,7 +12,7 @@ import (
 	"trial/checks/internal/pace"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 var (

@@ -12,8 +12,8 @@ import (
 	"trial/checks/internal/model/traffic"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
-	"trial/internal/wire"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/wire"
 )
 
 // R5: a node refuses the requests of a role that it doesn't have. Only its own metadata counts, so a deposed leader may serve until

@@ -10,7 +10,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // task is a task of a streams group.

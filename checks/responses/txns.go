@@ -10,8 +10,8 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/record"
 )
 
 type producer struct {

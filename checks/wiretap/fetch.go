@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // session contains the fetch offsets of one fetch session (KIP-227), or of one request without a session.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 func TestAResponseBelongsToTheOldestRequestWithItsCorrelationID(t *testing.T) {

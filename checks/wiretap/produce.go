@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
-	"trial/internal/record"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/xkerr"
 )
 
 // Batch is one attempt to send a batch of records.

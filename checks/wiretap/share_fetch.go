@@ -9,8 +9,8 @@ import (
 
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/record"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/xkerr"
 )
 
 // shareFetch is a ShareFetch request that can acquire records.

@@ -6,7 +6,7 @@ import (
 
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // The requests of brokers to share coordinators. Each partition of a request is one event.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // Step is a kind of requests at which faults can aim. It is "" for all others.

@@ -9,8 +9,8 @@ import (
 
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/intern"
-	"trial/internal/wire"
+	"trial/internal/data/intern"
+	"trial/internal/kafka/wire"
 )
 
 // Tap records what the frames of all connections say. The zero value is not usable; see New.

@@ -7,7 +7,7 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // historyOf reads operations on one znode, which do not overlap: SESSION KIND DATA IF-VERSION OUTCOME VERSION MZXID ZXID. The

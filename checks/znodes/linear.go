@@ -8,8 +8,8 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"trial/checks"
-	"trial/internal/linsearch"
-	"trial/internal/xslices"
+	"trial/internal/data/linsearch"
+	"trial/internal/data/xslices"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"trial/client"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // ErrEmpty reports a response without the entry that was requested.

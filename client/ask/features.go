@@ -16,7 +16,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 )
 
 // Versions has a version for each of some requests: the newest that a broker has, or the oldest that a feature needs.

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // AnyBroker lets a Sender choose the broker.

@@ -14,7 +14,7 @@ import (
 	"slices"
 	"strconv"
 
-	"trial/internal/javahash"
+	"trial/internal/kafka/javahash"
 )
 
 // Partition names a partition.

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"trial/internal/javahash"
+	"trial/internal/kafka/javahash"
 )
 
 // generalAssignment computes the assignment if members read different topics (GeneralAssignmentBuilder).

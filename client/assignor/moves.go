@@ -1,6 +1,6 @@
 package assignor
 
-import "trial/internal/javahash"
+import "trial/internal/kafka/javahash"
 
 // move is a pair of members: the old and the new owner of a partition.
 type move struct{ from, to int }

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"trial/internal/javahash"
+	"trial/internal/kafka/javahash"
 )
 
 // sticky is an assignment in progress that moves as few partitions as possible

@@ -8,8 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	records "trial/internal/record"
-	"trial/internal/record/codec"
+	records "trial/internal/kafka/record"
+	"trial/internal/kafka/record/codec"
 )
 
 func topicName(g *Generator) any { return g.Name("aaab") }

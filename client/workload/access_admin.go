@@ -7,7 +7,7 @@ import (
 	"trial/client"
 	"trial/engine"
 	"trial/engine/kafka/setup"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // User is a user of the cluster.

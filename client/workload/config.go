@@ -11,7 +11,7 @@ import (
 
 	"trial/client"
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Role is the kind of a client.

@@ -7,7 +7,7 @@ import (
 
 	"trial/checks/history"
 	"trial/client"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // DataSettings are the settings of the data of all roles with a producer. Without them keys are short

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/record"
 	"trial/internal/must"
-	"trial/internal/record"
-	"trial/internal/xslices"
 )
 
 // shortKeys is the number of difficultKeys with at most 30 bytes, which come first.

@@ -7,7 +7,7 @@ import (
 	"trial/checks/history"
 	"trial/client"
 	"trial/engine"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 type wallHost struct{ engine.Host }

@@ -10,7 +10,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/timers"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Both makes a dumper read everything twice: first all records, then as read_committed.

@@ -8,7 +8,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // KeeperSettings are the settings of a keeper.

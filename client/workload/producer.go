@@ -9,7 +9,7 @@ import (
 	"trial/checks/history"
 	"trial/client"
 	"trial/clock"
-	"trial/internal/record/codec"
+	"trial/internal/kafka/record/codec"
 )
 
 // HugeBytes is the size of a value with ProducerSettings.Huge.

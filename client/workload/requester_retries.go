@@ -10,7 +10,7 @@ import (
 	"trial/client"
 	"trial/client/requests"
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Retries is the task of a requester that starts in a healthy cluster. It sends only usual values, and repeats each

@@ -11,7 +11,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/timers"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Guarantees of a worker for each record that it reads: the order of reading, writing and

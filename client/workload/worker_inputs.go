@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"trial/client"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // inputs are the records that a worker has read since its last commit. After a long outage they are many

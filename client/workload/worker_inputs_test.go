@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"trial/client"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 func TestInputsFinishInTheOrderOfTheirPartition(t *testing.T) {

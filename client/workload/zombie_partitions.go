@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/client"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // zombieOfLeaders reads with wrong leader epochs. It also plays a producer and its coordinator, so it chooses their

@@ -15,9 +15,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/cmd/simrun/internal/bench"
-	"trial/internal/amount"
-	"trial/internal/atomicfile"
 	"trial/internal/cli"
+	"trial/internal/file/atomicfile"
+	"trial/internal/text/amount"
 )
 
 type benchCommand struct {

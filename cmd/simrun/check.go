@@ -16,7 +16,7 @@ import (
 	"trial/cmd/simrun/internal/check"
 	"trial/host/clients"
 	"trial/internal/cli"
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 )
 
 type checkCommand struct {

@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/internal/cli"
-	"trial/internal/parallel"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/machine/parallel"
 	"trial/sim/brokers"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"

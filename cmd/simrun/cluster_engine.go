@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"trial/internal/cli"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/brokers"
 	"trial/sim/cluster/run"
 	"trial/sim/service/enginefile"

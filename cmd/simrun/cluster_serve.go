@@ -12,8 +12,8 @@ import (
 	"trial/cmd/simrun/internal/planfile"
 	"trial/host/serve"
 	"trial/internal/cli"
-	"trial/internal/input"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/input"
 	"trial/sim/strimzi"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"trial/cmd/simrun/internal/planfile"
-	"trial/internal/amount"
-	"trial/internal/input"
+	"trial/internal/file/input"
+	"trial/internal/text/amount"
 	"trial/sim/cluster/plan"
 	"trial/sim/strimzi"
 )

@@ -14,7 +14,7 @@ import (
 
 	"trial/cmd/simrun/internal/hunt"
 	"trial/internal/cli"
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/try/command"
 )
 

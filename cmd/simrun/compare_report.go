@@ -9,7 +9,7 @@ import (
 
 	"trial/checks"
 	"trial/internal/cli"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/brokers"
 	"trial/sim/cluster/compare"
 	"trial/sim/cluster/plan"

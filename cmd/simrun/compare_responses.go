@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/internal/cli"
-	"trial/internal/input"
-	"trial/internal/parallel"
-	"trial/internal/phrase"
+	"trial/internal/file/input"
+	"trial/internal/machine/parallel"
+	"trial/internal/text/phrase"
 	"trial/sim/brokers/oracle"
 	"trial/sim/cluster/plan"
 )

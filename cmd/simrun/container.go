@@ -15,8 +15,8 @@ import (
 
 	"trial/host/kafkaenv"
 	"trial/host/serve"
-	"trial/internal/input"
-	"trial/internal/textfile"
+	"trial/internal/file/input"
+	"trial/internal/file/textfile"
 )
 
 const containerHelp = `container is the entry point of Trial's container image. It starts one node the

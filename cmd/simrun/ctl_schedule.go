@@ -10,7 +10,7 @@ import (
 
 	"trial/cmd/simrun/internal/control"
 	"trial/cmd/simrun/internal/planfile"
-	"trial/internal/input"
+	"trial/internal/file/input"
 )
 
 func drawFlags(f *pflag.FlagSet, d *control.Draw, seedUsage string) {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"trial/internal/freeport"
+	"trial/internal/machine/freeport"
 	"trial/sim/testkit/fleet"
 )
 

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 
 	"trial/internal/cli"
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"

@@ -9,8 +9,8 @@ import (
 
 	"trial/checks/history"
 	"trial/internal/cli"
-	"trial/internal/input"
-	"trial/internal/parallel"
+	"trial/internal/file/input"
+	"trial/internal/machine/parallel"
 	"trial/sim/cluster/plan"
 	"trial/sim/report/explain"
 	"trial/sim/report/recording"

@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"trial/cmd/simrun/internal/explore"
-	"trial/internal/input"
+	"trial/internal/file/input"
 	"trial/sim/cluster/scenario"
 )
 

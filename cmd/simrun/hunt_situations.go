@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/cmd/simrun/internal/explore"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 	"trial/sim/cluster/situation"

@@ -9,7 +9,7 @@ import (
 
 	"trial/cmd/simrun/internal/planfile"
 	"trial/internal/cli"
-	"trial/internal/input"
+	"trial/internal/file/input"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"

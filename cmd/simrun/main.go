@@ -14,8 +14,8 @@ import (
 
 	"trial/cmd/simrun/internal/bench"
 	"trial/internal/cli"
-	"trial/internal/input"
-	"trial/internal/lessgc"
+	"trial/internal/file/input"
+	"trial/internal/machine/lessgc"
 	"trial/sim/cluster/plan"
 	"trial/try/command"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/lessgc"
+	"trial/internal/machine/lessgc"
 	"trial/internal/mutant"
 	"trial/sim/testkit/trytest"
 	"trial/try/command"

@@ -13,10 +13,10 @@ import (
 
 	"trial/cmd/simrun/internal/matrix"
 	"trial/cmd/simrun/internal/planfile"
-	"trial/internal/atomicfile"
 	"trial/internal/cli"
-	"trial/internal/parallel"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/atomicfile"
+	"trial/internal/machine/parallel"
 	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"

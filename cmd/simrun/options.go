@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/clock"
-	"trial/internal/atomicfile"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/atomicfile"
 	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"

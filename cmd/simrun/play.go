@@ -16,9 +16,9 @@ import (
 
 	"trial/cmd/simrun/internal/planfile"
 	"trial/cmd/simrun/internal/playserver"
-	"trial/internal/atomicfile"
 	"trial/internal/cli"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/atomicfile"
 	"trial/sim/cluster/plan"
 	"trial/sim/lessons/play"
 	"trial/sim/lessons/stories"

@@ -14,7 +14,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/cli"
-	"trial/internal/lessgc"
+	"trial/internal/machine/lessgc"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"

@@ -10,7 +10,7 @@ import (
 	"trial/checks"
 	"trial/client/workload"
 	"trial/engine/kafka/weakness"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/report"

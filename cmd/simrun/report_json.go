@@ -10,7 +10,7 @@ import (
 
 	"trial/checks"
 	"trial/internal/cli"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/service/failure"

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"trial/checks"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/report"

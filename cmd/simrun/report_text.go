@@ -10,7 +10,7 @@ import (
 
 	"trial/checks"
 	"trial/internal/cli"
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/sim/report"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"trial/internal/parallel"
+	"trial/internal/machine/parallel"
 	"trial/sim/cluster/run"
 	"trial/sim/report/verdict"
 	"trial/sim/service/failure"

@@ -18,8 +18,8 @@ import (
 	"trial/host/kafkaenv"
 	"trial/host/serve"
 	"trial/internal/cli"
-	"trial/internal/input"
-	"trial/internal/textfile"
+	"trial/internal/file/input"
+	"trial/internal/file/textfile"
 )
 
 // serveCommand runs a real cluster.

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/host/serve"
-	"trial/internal/input"
+	"trial/internal/file/input"
 )
 
 // serveContents has the flags of serve for what a cluster has at its start, and for its security.

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/cmd/simrun/internal/control"
-	"trial/internal/input"
+	"trial/internal/file/input"
 )
 
 // secretVariable has the secret of the nodes. Secrets are in files or in the environment, because other users can see a

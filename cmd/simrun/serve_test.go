@@ -20,7 +20,7 @@ import (
 	"trial/cmd/simrun/internal/control"
 	"trial/host/serve"
 	"trial/internal/cli"
-	"trial/internal/freeport"
+	"trial/internal/machine/freeport"
 	"trial/sim/testkit/trytest"
 )
 

@@ -9,9 +9,9 @@ import (
 
 	"trial/cmd/simrun/internal/bench"
 	"trial/cmd/simrun/internal/sizing"
-	"trial/internal/amount"
 	"trial/internal/cli"
-	"trial/internal/input"
+	"trial/internal/file/input"
+	"trial/internal/text/amount"
 	"trial/sim/report"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"trial/clock"
 	"trial/cmd/simrun/internal/sizing"
-	"trial/internal/amount"
 	"trial/internal/cli"
+	"trial/internal/text/amount"
 )
 
 func (s *sizeCommand) print(out *cli.Screen, z *sizing.Size, sim *sizing.Simulated) {

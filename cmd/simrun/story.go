@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"trial/internal/atomicfile"
 	"trial/internal/cli"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/atomicfile"
 	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"

@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"trial/internal/atomicfile"
 	"trial/internal/cli"
-	"trial/internal/phrase"
+	"trial/internal/file/atomicfile"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/report/recording"

@@ -7,8 +7,8 @@ import (
 
 	"trial/checks"
 	"trial/internal/cli"
-	"trial/internal/input"
-	"trial/internal/parallel"
+	"trial/internal/file/input"
+	"trial/internal/machine/parallel"
 	"trial/sim/cluster/scenario"
 	"trial/sim/report/explain"
 	"trial/sim/report/recording"

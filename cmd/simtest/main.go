@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"os"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/sim/detruntime"
 )
 

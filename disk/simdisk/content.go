@@ -3,7 +3,7 @@ package simdisk
 import (
 	"slices"
 
-	"trial/internal/prefetch"
+	"trial/internal/data/prefetch"
 )
 
 // chunkBytes is the size of the part of a file that one chunk covers.

@@ -3,7 +3,7 @@ package simdisk
 import (
 	"math/bits"
 
-	"trial/internal/reuse"
+	"trial/internal/data/reuse"
 )
 
 // spareChunks has chunks without a file, by the logarithm of their capacity. Volumes of all runs use them.

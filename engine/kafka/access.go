@@ -12,7 +12,7 @@ import (
 	"trial/engine/kafka/acl"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/sasl"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // The configs of the authorizer. Kafka's own configs do not include the last two: they belong to the

@@ -9,7 +9,7 @@ import (
 	"trial/engine/kafka/group"
 	"trial/engine/kafka/internal/share/state"
 	"trial/engine/kafka/ondemand"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // errorResponse returns the response with which Kafka rejects a whole request

@@ -17,7 +17,7 @@ import (
 	"trial/engine/kafka/internal/session"
 	"trial/engine/kafka/plog"
 	"trial/engine/timers"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // delayedFetch is the fetch request of a connection, from the first read of the logs to the

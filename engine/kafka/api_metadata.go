@@ -9,9 +9,9 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/control/image"
-	"trial/internal/wire"
-	"trial/internal/xkerr"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/wire"
+	"trial/internal/kafka/xkerr"
 )
 
 // handleMetadata answers Metadata 0-13 (KafkaApis.handleTopicMetadataRequest).

@@ -11,8 +11,8 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/timers"
-	"trial/internal/record"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/xkerr"
 )
 
 // delayedProduce is a produce request between its appends and its response.

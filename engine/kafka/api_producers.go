@@ -6,7 +6,7 @@ import (
 
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/view"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // handleDescribeProducers answers DescribeProducers 0 with the producer state of the local

@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // Every replica returns the producers of a partition, not just the leader. Kafka's tool

@@ -9,7 +9,7 @@ import (
 	"trial/engine/kafka/group"
 	"trial/engine/kafka/internal/share"
 	"trial/engine/kafka/internal/share/state"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // shareRequest has what ShareAcknowledge and ShareFetch have in common.

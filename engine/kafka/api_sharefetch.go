@@ -9,7 +9,7 @@ import (
 	"trial/engine/kafka/internal/frame"
 	"trial/engine/kafka/internal/share"
 	"trial/engine/timers"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // shareFetch is a ShareFetch request. It stores its acknowledgements first, and then waits for records. Kafka

@@ -6,7 +6,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/control/quorum"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // handleApiVersions answers ApiVersions 0-5 with the APIs of this listener.

@@ -18,8 +18,8 @@ import (
 	"trial/engine/kafka/sasl"
 	"trial/engine/kafka/security"
 	"trial/engine/timers"
-	"trial/internal/javahash"
-	"trial/internal/wire"
+	"trial/internal/kafka/javahash"
+	"trial/internal/kafka/wire"
 )
 
 // authentication is the state of a connection to a listener with SASL (SaslServerAuthenticator). Until it is

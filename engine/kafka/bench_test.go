@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // pumping sends the same request repeatedly over one connection.

@@ -6,7 +6,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/control/image"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // bootstrapFile has the first metadata records of a cluster: feature levels and

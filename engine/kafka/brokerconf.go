@@ -10,8 +10,8 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
-	"trial/internal/spell"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/spell"
 )
 
 // Validate checks broker configs: each key must be one of Kafka's, and each value one that

@@ -15,7 +15,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/plog/format"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // compactedCluster is a cluster with a compacted topic t of one partition. want has the last

@@ -10,8 +10,8 @@ import (
 	"trial/engine/kafka/internal/clean"
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/plog"
-	"trial/internal/record"
-	"trial/internal/record/codec"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/record/codec"
 )
 
 // topicConf is the effective configuration of a topic, with typed values. It is computed

@@ -11,7 +11,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/acl"
 	"trial/engine/kafka/internal/share"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // conn is an accepted connection. The host delivers the next request only after

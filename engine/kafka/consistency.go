@@ -9,7 +9,7 @@ import (
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // inspection is the latest change of the metadata that Inconsistency has not seen.

@@ -9,8 +9,8 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/coord"
 	"trial/engine/kafka/internal/share/state"
-	"trial/internal/javahash"
-	"trial/internal/wire"
+	"trial/internal/kafka/javahash"
+	"trial/internal/kafka/wire"
 )
 
 // The topics whose leaders coordinate groups, transactions and share partitions.

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // Valid values have an effect, including 0 and values in another spelling.

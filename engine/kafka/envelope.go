@@ -10,7 +10,7 @@ import (
 
 	"trial/engine/kafka/acl"
 	"trial/engine/kafka/control"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // An envelope contains a request that a broker forwards, with the principal and the address of its

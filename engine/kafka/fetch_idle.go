@@ -8,7 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/internal/session"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // idleSlots are the partitions of a large fetch session that have nothing to report. Requests skip them until

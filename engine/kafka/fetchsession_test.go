@@ -9,7 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // sessionReq returns a request of a session, without partitions.

@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // FuzzBrokerFrame sends arbitrary frames to both listeners of a running broker.

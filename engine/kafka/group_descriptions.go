@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/group"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // descriptions describes consumer, share or streams groups. G is a group in the response.

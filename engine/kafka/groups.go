@@ -16,7 +16,7 @@ import (
 	"trial/engine/kafka/coord"
 	"trial/engine/kafka/group"
 	"trial/engine/kafka/group/assign"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // groupEnv gives group coordinators access to their broker.

@@ -15,7 +15,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/sasl"
 	"trial/engine/kafka/security"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // The steps of FuzzHandshake. Each has one byte as argument.

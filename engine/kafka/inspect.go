@@ -9,7 +9,7 @@ import (
 	"trial/engine/kafka/group"
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/plog"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // Inspector reads the state of a broker for its host, without a connection. So neither permissions nor rules on demand

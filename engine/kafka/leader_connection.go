@@ -9,7 +9,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/internal/peer"
 	"trial/engine/timers"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // leaderConnection is the connection to the client listener of one leader, for fetches. The

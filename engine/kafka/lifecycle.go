@@ -14,7 +14,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/engine/timers"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // State is the state of a broker between boot and end (BrokerState in Kafka).

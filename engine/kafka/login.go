@@ -9,8 +9,8 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/sasl"
-	"trial/internal/wire"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/wire"
+	"trial/internal/kafka/xkerr"
 )
 
 // loginHost authenticates every connection that the node opens to another node (SaslClientAuthenticator). The

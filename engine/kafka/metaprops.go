@@ -8,7 +8,7 @@ import (
 
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/plog/format"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // metaProperties is the file meta.properties of a volume: the node and the cluster

@@ -6,7 +6,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Metrics are the counters and gauges of a broker. Those of topics, partitions and the

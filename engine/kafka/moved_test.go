@@ -8,8 +8,8 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/record"
-	"trial/internal/wire"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/wire"
 )
 
 // appendReleased writes a record of a coordinator to the partition that the

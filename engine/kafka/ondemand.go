@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/ondemand"
-	"trial/internal/wire"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/wire"
+	"trial/internal/kafka/xkerr"
 )
 
 // DisturbedAPIs returns the keys of the APIs for which there may be rules: those that every release supports, and those that

@@ -7,7 +7,7 @@ import (
 
 	"trial/engine/kafka/internal/share"
 	"trial/engine/kafka/ondemand"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // ofShareRequests are the errors that ShareFetch and ShareAcknowledge have only for the whole request.

@@ -10,7 +10,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/ondemand"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // fillLists gives each list in a request one element.

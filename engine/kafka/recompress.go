@@ -8,7 +8,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/plog"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // recompression is the work on one batch of a produce request before it can be appended. A

@@ -14,8 +14,8 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/control/image"
-	"trial/internal/record"
-	"trial/internal/record/codec"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/record/codec"
 )
 
 var codecs = []record.Codec{record.None, record.Gzip, record.Snappy, record.LZ4, record.Zstd}

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // The messages and the rejected records are those of Apache Kafka 4.3 for the

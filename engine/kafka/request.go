@@ -8,8 +8,8 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/acl"
 	"trial/engine/kafka/internal/quota"
+	"trial/internal/kafka/wire"
 	"trial/internal/must"
-	"trial/internal/wire"
 )
 
 // request is a request in progress: from its frame to its response, and until

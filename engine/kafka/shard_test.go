@@ -10,7 +10,7 @@ import (
 	"trial/engine/kafka/coord"
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/plog/format"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // stateless is a coordinator that ignores its records.

@@ -19,8 +19,8 @@ import (
 	"trial/engine/kafka/internal/share/state"
 	"trial/engine/kafka/ondemand"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
-	"trial/internal/wire"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/wire"
 	"trial/sim/testkit/sweep"
 )
 

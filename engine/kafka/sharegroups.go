@@ -9,7 +9,7 @@ import (
 	"trial/engine/kafka/group"
 	"trial/engine/kafka/group/assign"
 	"trial/engine/kafka/internal/share/state"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // The requests of share groups (KIP-932) to their group coordinator.

@@ -8,8 +8,8 @@ import (
 
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/txn"
-	"trial/internal/javahash"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/javahash"
+	"trial/internal/kafka/xkerr"
 )
 
 // firstReleasePartition is the partition that the first release of this engine chose for a group or a

@@ -12,9 +12,9 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/group"
-	"trial/internal/wire"
-	"trial/internal/xkerr"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/wire"
+	"trial/internal/kafka/xkerr"
 )
 
 // The requests of streams groups (KIP-1071).

@@ -11,8 +11,8 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/plog"
 	"trial/engine/timers"
-	"trial/internal/record"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/xkerr"
 )
 
 // unverified is a batch that would start a transaction in its partition. It waits until

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // Kafka ignores bytes after the last field of a request, on every listener, even if the

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/client/ask"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // Greet connects to one broker and returns its versions. Clients retry in silence if the properties do not fit a listener;

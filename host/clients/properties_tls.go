@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"trial/host/internal/tlsconf"
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 )
 
 // encryption reads the configs of TLS. Those of librdkafka are translated to Java's.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/magiconair/properties"
 
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 )
 
 // Read reads a server.properties in Java's syntax, as Kafka does (Utils.loadProps).

@@ -13,7 +13,7 @@ import (
 
 	"github.com/magiconair/properties"
 
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 )
 
 // provider returns the value of a placeholder.

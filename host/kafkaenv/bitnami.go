@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"trial/engine/kafka/control/configs"
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 )
 
 // The directories of bitnami/kafka. That image copies the mounted configs to bitnamiConfig.

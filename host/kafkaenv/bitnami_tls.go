@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 )
 
 const clientAuth = "ssl.client.auth"

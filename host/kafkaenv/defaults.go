@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"trial/engine/kafka/control/configs"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"trial/engine/kafka/control/configs"
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 )
 
 const (

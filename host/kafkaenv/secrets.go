@@ -6,7 +6,7 @@ import (
 	"path"
 	"strings"
 
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 )
 
 // secretsDir is where users mount key stores, and files with their passwords.

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"trial/host/serve"
-	"trial/internal/freeport"
+	"trial/internal/machine/freeport"
 )
 
 // startLog starts and ends a cluster. It returns the log and the error of the start.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"trial/host/internal/monitor"
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 )
 
 // maxControl is the maximum size of a request to the control API.

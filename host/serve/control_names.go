@@ -12,8 +12,8 @@ import (
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/ondemand"
-	"trial/internal/spell"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
+	"trial/internal/text/spell"
 )
 
 // compile checks a rule and translates it for the engine. It writes names as Kafka does.

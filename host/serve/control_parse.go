@@ -10,7 +10,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 )
 
 // The actions that only a running cluster has. They end faults.

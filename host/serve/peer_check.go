@@ -15,7 +15,7 @@ import (
 
 	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/sasl"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // queryLimit is the time limit for requests to peers.

@@ -10,8 +10,8 @@ import (
 
 	"trial/engine/kafka/control/image"
 	"trial/host/internal/oauth"
-	"trial/internal/atomicfile"
-	"trial/internal/record"
+	"trial/internal/file/atomicfile"
+	"trial/internal/kafka/record"
 )
 
 // Security comes from flags and configs, which the data doesn't store. So each broker registers with its protections, and the

@@ -14,7 +14,7 @@ import (
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/setup"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 const (

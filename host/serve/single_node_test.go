@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/host/serve"
-	"trial/internal/freeport"
+	"trial/internal/machine/freeport"
 )
 
 // peersOn returns peers with free ports.

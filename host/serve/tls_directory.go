@@ -16,8 +16,8 @@ import (
 	"trial/engine/kafka/sasl"
 	"trial/host/clientfile"
 	"trial/host/internal/tlsconf"
-	"trial/internal/atomicfile"
-	"trial/internal/textfile"
+	"trial/internal/file/atomicfile"
+	"trial/internal/file/textfile"
 )
 
 // The directory Config.TLS has an authority (ca.pem, ca.key), and for each client its certificate

@@ -14,7 +14,7 @@ import (
 
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // Topic is a topic to create at startup.

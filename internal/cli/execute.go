@@ -22,8 +22,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"trial/internal/escape"
-	"trial/internal/input"
+	"trial/internal/file/input"
+	"trial/internal/text/escape"
 )
 
 // Exit codes.

@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"trial/internal/input"
-	"trial/internal/spell"
+	"trial/internal/file/input"
+	"trial/internal/text/spell"
 )
 
 // FlagError adds the correct flag or a valid value to the error for a wrong flag.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"trial/internal/atomicfile"
-	"trial/internal/escape"
-	"trial/internal/input"
+	"trial/internal/file/atomicfile"
+	"trial/internal/file/input"
+	"trial/internal/text/escape"
 )
 
 // JUnitSuite is the only suite of a JUnit XML file. Add keeps its counts.

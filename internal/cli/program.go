@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 )
 
 // Program is the beginning of the commands that simrun prints: the words with which it was started.

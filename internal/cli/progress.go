@@ -13,7 +13,7 @@ import (
 	"github.com/schollz/progressbar/v3"
 	"golang.org/x/term"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 )
 
 // Progress reports on standard error how far a long command is: with a bar on a terminal, else with a

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // argsKey is the context key of the command line.

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/term"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 )
 
 // LineWidth is the greatest width of printed text, in columns.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 )
 
 func TestTextIsBrokenBetweenWords(t *testing.T) {

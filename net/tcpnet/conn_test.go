@@ -18,7 +18,7 @@ import (
 	"go.uber.org/goleak"
 
 	"trial/engine"
-	"trial/internal/freeport"
+	"trial/internal/machine/freeport"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

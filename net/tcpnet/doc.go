@@ -17,5 +17,5 @@
 //   - after Abort has returned no byte of a file is sent any more
 //   - no goroutine outlives Edge.Kill or Edge.Shutdown
 //
-// Not here: the content of frames (internal/wire), access control, the event loop (package host).
+// Not here: the content of frames (internal/kafka/wire), access control, the event loop (package host).
 package tcpnet

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim"
 	"trial/sim/brokers/internal/observe"
 	"trial/sim/cluster/plan"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"trial/internal/atomicfile"
+	"trial/internal/file/atomicfile"
 	"trial/sim/kafkadist"
 )
 

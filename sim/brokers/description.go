@@ -13,7 +13,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"trial/internal/yamlfile"
+	"trial/internal/file/yamlfile"
 	"trial/sim/cluster/plan"
 	"trial/sim/kafkadist"
 )

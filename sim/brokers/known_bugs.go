@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // knownBug is a bug of a release, with a plan and a report in seeds.

@@ -9,7 +9,7 @@ import (
 	"regexp"
 	"strings"
 
-	"trial/internal/yamlfile"
+	"trial/internal/file/yamlfile"
 	"trial/sim/brokers/firstrun"
 	"trial/sim/cluster/plan"
 	"trial/sim/kafkadist"

@@ -11,7 +11,7 @@ import (
 
 	"trial/clock"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/linux"

@@ -7,7 +7,7 @@ import (
 	"text/template"
 	"text/template/parse"
 
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 	"trial/sim/cluster/scenario"
 )
 

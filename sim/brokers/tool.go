@@ -7,7 +7,7 @@ import (
 	"strings"
 	"syscall"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/scenario"
 	"trial/sim/linux/supervisor"
 )

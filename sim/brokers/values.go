@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 	"trial/sim/kafkadist"

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/escape"
-	"trial/internal/reuse"
+	"trial/internal/data/reuse"
+	"trial/internal/text/escape"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"

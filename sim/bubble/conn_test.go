@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 	"trial/sim/bubble"
 )
 

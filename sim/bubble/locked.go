@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"trial/internal/traceback"
+	"trial/internal/text/traceback"
 )
 
 // A bubble's clock stops while a goroutine waits for a mutex, because testing/synctest does not count it as

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/secret"
+	"trial/internal/text/secret"
 	"trial/sim/internal/process"
 	"trial/sim/linux"
 	"trial/sim/service/goprogram"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/world"
 	"trial/sim/internal/process"
 )

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"trial/internal/traceback"
+	"trial/internal/text/traceback"
 	"trial/sim/internal/process"
 )
 

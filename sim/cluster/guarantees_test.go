@@ -18,7 +18,7 @@ import (
 	"trial/checks/znodes"
 	"trial/engine/kafka/view"
 	"trial/engine/kafka/weakness"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"trial/client/workload"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/testkit/sweep"

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"trial/internal/atomicfile"
+	"trial/internal/file/atomicfile"
 )
 
 // overlayJSON is the format of the file that the flag -overlay names.

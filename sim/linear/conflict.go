@@ -12,9 +12,9 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"trial/clock"
-	"trial/internal/linsearch"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/linsearch"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 )
 
 // conflict is the error for a key without a linearization. It looks for the operations to blame only when its text is needed, because

@@ -12,7 +12,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/linsearch"
+	"trial/internal/data/linsearch"
 	"trial/sim/trialrun"
 )
 

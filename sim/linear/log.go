@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 )
 
 // Log is the history of an append-only log. Its offsets start at 0 and have no gaps.

@@ -11,8 +11,8 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"trial/engine"
-	"trial/internal/linsearch"
-	"trial/internal/xslices"
+	"trial/internal/data/linsearch"
+	"trial/internal/data/xslices"
 )
 
 // Porcupine's usual encoding of an unknown outcome is an operation that returns at the end of time. Its search then tries every

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/traceback"
+	"trial/internal/text/traceback"
 	"trial/sim/linux/supervisor"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"syscall"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/sim/linux/supervisor"
 )
 

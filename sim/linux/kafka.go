@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/wiretap"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 	"trial/sim/internal/tlsend"
 	"trial/sim/linux/clientlink"
 )

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/sasl"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 	"trial/sim/linux/clientlink"
 )
 

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"trial/internal/escape"
-	"trial/internal/secret"
+	"trial/internal/text/escape"
+	"trial/internal/text/secret"
 )
 
 // Line is a line of a program's output, or a note about its machine.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 )
 
 // A program may end mostStarts times before it has worked. A job may try mostAttempts times.

@@ -8,7 +8,7 @@ import (
 	"trial/checks/wiretap"
 	"trial/clock"
 	"trial/engine/kafka/sasl"
-	"trial/internal/secret"
+	"trial/internal/text/secret"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"
 	"trial/sim/internal/tlsend"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 )
 
 // Assumption is something that an answer depends on, and that may be different in a real cluster. Its JSON keys must not

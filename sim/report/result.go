@@ -7,7 +7,7 @@ package report
 import (
 	"strings"
 
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/report/verdict"
 )
 

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 )
 
 // Warning is a finding that fails only a strict test.

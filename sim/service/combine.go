@@ -5,7 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Every correct service survives each required situation. This file says which combinations of them it survives, too.

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"trial/faults"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 )
 
 // Result says what has become of a situation.

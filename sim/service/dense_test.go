@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 func textOf(list []Situation) string {

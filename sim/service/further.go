@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"trial/engine"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // further is the state of a search that goes on after its list.

@@ -8,7 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // After the list, the search aims at the error handlers that no run has reached. One run lets the request of the guarded lines fail

@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 var updateOfStock = Request{Class: EachStatement, Peer: "db", Text: `update "stock"`, Writes: true,

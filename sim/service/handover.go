@@ -8,7 +8,7 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // A handover gives partitions back to a process that has had them before, and may still have their old positions or state. Only the

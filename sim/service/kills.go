@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/verdict"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/where"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 func searchIn(executor catalog.Place, selection ...string) *Search {

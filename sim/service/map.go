@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"trial/faults"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 )
 
 // Map has what runs have shown of the services on trial, and what their load allows.

@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // A name finds its situation again after the services have changed. Its faults come from the present map.

@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // The events of the platform. Their targets are services. A rollout without targets replaces all services that have a previous release

@@ -5,7 +5,7 @@ import (
 
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // The quick list joins the first situations of smaller trials: of each service alone with Kafka, which are its core, and of each

@@ -8,7 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/testkit/sweep"
 )
 

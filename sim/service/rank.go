@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // rank orders situations by how often they show a mistake.

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"trial/faults"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 )
 
 // A situation names a broker for its role, as in "kill n1" for the coordinator. Another cluster may give that role to another broker.

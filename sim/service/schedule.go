@@ -5,7 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Round has faults in the order of their times, which count from its beginning.

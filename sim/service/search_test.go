@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 func TestASearchTriesAgainWhatItHasNotReached(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 )
 
 // These events give a whole run other numbers of brokers, partitions and replicas, from its start. They stand among the faults, so that replay

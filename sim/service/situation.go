@@ -9,8 +9,8 @@ import (
 	"trial/engine"
 	"trial/faults"
 	"trial/faults/catalog"
+	"trial/internal/data/xslices"
 	"trial/internal/must"
-	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 

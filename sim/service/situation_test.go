@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 func shop(kinds ...string) (*Setting, *Map) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // For a sudden fault, a run neither sends more load nor waits. Up to that fault, the run is the same as without it.

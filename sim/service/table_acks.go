@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // LostWrites returns the situations in which a leader loses records that it has acknowledged alone. A service with acks=all has none.

@@ -8,7 +8,7 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // A cluster is a service whose instances connect to one another and don't use Kafka, such as etcd. Trial can't know which instance

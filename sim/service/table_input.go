@@ -8,7 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Input is a variation that a load allows.

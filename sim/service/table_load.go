@@ -6,7 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // endingLoads ends the load with a fault. Otherwise later records replace stale state, or flush what a service has left behind.

@@ -9,7 +9,7 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // In the other scenarios a process gets a few hundred records, and lives for seconds after its restart. These rows show what takes

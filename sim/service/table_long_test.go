@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 func TestTheDefaultHasVolumeAndALongLifeAfterARestart(t *testing.T) {

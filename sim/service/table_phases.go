@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // The other scenarios hit a service that has committed every partition and has its state in memory. These rows aim at the two

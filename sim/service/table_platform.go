@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // rollouts requires that a new release works with the state, the records and the calls of the previous one. The previous release must

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // These rows make the statements and calls of a service fail at its databases and at the user's other services.

@@ -6,7 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // uncommittedWork kills an instance when the most finished work is uncommitted. The other kills redeliver only a few records, which

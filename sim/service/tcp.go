@@ -6,7 +6,7 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // ShortTCPTimeouts is an event that holds for its whole round. Silent connections then fail after the timeouts of the

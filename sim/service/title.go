@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Title returns the text to display for a fault scenario: "app: broker n2 unavailable, then graceful shutdown" for the name

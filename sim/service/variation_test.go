@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 func TestAVariationIsReadAsItIsPrinted(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 )
 
 // Some mistakes need more connections or partitions than the usual cluster has. So a part of the situations runs in a wide one.

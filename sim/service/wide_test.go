@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 func openSearch(seed uint64) *Search {

@@ -6,8 +6,8 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 )
 
 // Window is a time in a run at which a kill may break a promise: a record is committed and has no effect yet, or it has its effect

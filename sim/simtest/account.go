@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/internal/testrun"
 	"trial/sim/service/coverage"
 	"trial/sim/service/promise"

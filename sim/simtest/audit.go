@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/scripted"
 	"trial/sim/service/goprogram"
 	"trial/sim/service/promise"

@@ -3,8 +3,8 @@ package simtest
 import (
 	"slices"
 
-	"trial/internal/intern"
-	"trial/internal/xslices"
+	"trial/internal/data/intern"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/scripted"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"trial/checks"
 	"trial/engine/kafka/weakness"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/internal/testrun"
 	"trial/sim/service/promise"
 )

@@ -9,7 +9,7 @@ import (
 	"trial/checks/history"
 	"trial/client"
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
 	"trial/sim/internal/testconfig"

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster"
 	"trial/sim/internal/testconfig"
 	"trial/sim/service"

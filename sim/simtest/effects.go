@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/internal/testrun"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"

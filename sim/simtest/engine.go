@@ -11,7 +11,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/brokers/firstrun"
 	"trial/sim/brokers/inprocess"
 	"trial/sim/cluster/plan"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"runtime"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/sim/internal/testrun"
 )
 

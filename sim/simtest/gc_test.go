@@ -1,5 +1,5 @@
 package simtest
 
-import "trial/internal/lessgc"
+import "trial/internal/machine/lessgc"
 
 func init() { lessgc.Set() }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"trial/checks/wiretap"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/scripted"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/service"
 	"trial/sim/service/promise"

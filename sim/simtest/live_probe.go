@@ -9,8 +9,8 @@ import (
 	"time"
 	"unsafe"
 
-	"trial/internal/traceback"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/traceback"
 	"trial/sim/internal/child"
 	"trial/sim/internal/process"
 	"trial/sim/internal/sharedmem"

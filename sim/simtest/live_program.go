@@ -3,7 +3,7 @@ package simtest
 import (
 	"regexp"
 
-	"trial/internal/testcache"
+	"trial/internal/machine/testcache"
 	"trial/sim/bubble"
 	"trial/sim/internal/child"
 	"trial/sim/internal/testrun"

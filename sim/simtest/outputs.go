@@ -4,7 +4,7 @@ import (
 	"maps"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/internal/testrun"
 	"trial/sim/linux/exits"
 	"trial/sim/service/promise"

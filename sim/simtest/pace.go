@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/internal/testconfig"
 	"trial/sim/service"
 	"trial/sim/service/promise"

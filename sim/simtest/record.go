@@ -2,7 +2,7 @@ package simtest
 
 import (
 	"trial/client"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/promise"
 )
 

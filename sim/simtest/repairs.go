@@ -4,7 +4,7 @@ import (
 	"errors"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/bubble"
 	"trial/sim/linux/exits"
 	"trial/sim/service/goprogram"

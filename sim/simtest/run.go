@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/lessgc"
+	"trial/internal/machine/lessgc"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/child"

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"trial/internal/traceback"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/traceback"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/coroutine"
 	"trial/sim/internal/memory"

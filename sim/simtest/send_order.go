@@ -3,7 +3,7 @@ package simtest
 import (
 	"trial/checks/history"
 	"trial/client"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
 	"trial/sim/internal/sendorder"

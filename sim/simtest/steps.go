@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/aiming"
 	"trial/sim/internal/testrun"

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/internal/testrun"
 	"trial/sim/report/recording"
 	"trial/sim/service/promise"

@@ -3,7 +3,7 @@ package simtest
 import (
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/verdict"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 func TestChecksOfEffectsWithTombstones(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/internal/testrun"
 	"trial/sim/service/promise"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
 	"trial/sim/internal/usercode"

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/internal/driver"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"trial/engine/kafka/weakness"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/driver"
 	"trial/sim/internal/gotest"

@@ -12,7 +12,7 @@ import (
 	"trial/engine/kafka/acl"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/setup"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"trial/clock"
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"trial/engine/kafka/setup"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
-	"trial/internal/amount"
+	"trial/internal/text/amount"
 	"trial/sim/cluster/plan"
 )
 

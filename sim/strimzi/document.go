@@ -5,7 +5,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"trial/internal/kubeyaml"
+	"trial/internal/file/kubeyaml"
 )
 
 // documents parses a file into YAML documents or JSON values, and returns their resources.

@@ -9,7 +9,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // ruleOfName has the rules by the names in the table. children has the known names below each path of the table.

@@ -8,8 +8,8 @@ import (
 
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/configs"
-	"trial/internal/wire"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/wire"
 	"trial/sim/cluster/plan"
 )
 

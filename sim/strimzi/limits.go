@@ -6,8 +6,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"trial/internal/kubeyaml"
-	"trial/internal/textfile"
+	"trial/internal/file/kubeyaml"
+	"trial/internal/file/textfile"
 )
 
 // MaxBytes is the largest size of all files that are loaded together.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/internal/kubeyaml"
+	"trial/internal/file/kubeyaml"
 	"trial/sim/cluster/plan"
 )
 

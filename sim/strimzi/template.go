@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/kubeyaml"
+	"trial/internal/file/kubeyaml"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.yaml.in/yaml/v3"
 
-	"trial/internal/kubeyaml"
+	"trial/internal/file/kubeyaml"
 )
 
 const plainFiles = kafkaYAML + `    version: 4.3.0

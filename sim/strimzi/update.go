@@ -9,7 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 )
 

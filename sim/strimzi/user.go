@@ -9,7 +9,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"trial/engine/kafka/setup"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // User is a KafkaUser.

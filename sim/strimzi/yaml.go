@@ -11,8 +11,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"trial/internal/phrase"
-	"trial/internal/spell"
+	"trial/internal/text/phrase"
+	"trial/internal/text/spell"
 )
 
 // File is the content of a file and the name that messages use for it.

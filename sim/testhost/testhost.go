@@ -26,7 +26,7 @@ import (
 	"trial/clock"
 	"trial/disk/simdisk"
 	"trial/engine"
-	"trial/internal/lessgc"
+	"trial/internal/machine/lessgc"
 	"trial/net/simnet"
 	"trial/sim"
 )

@@ -2,7 +2,7 @@ package trialrun
 
 import (
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // HuntOptions are the options of a seed search.

@@ -9,7 +9,7 @@ import (
 	"trial/engine"
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim"
 )
 

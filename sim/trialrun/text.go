@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 	"trial/sim/climate"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/atomicfile"
-	"trial/internal/escape"
-	"trial/internal/phrase"
+	"trial/internal/file/atomicfile"
+	"trial/internal/text/escape"
+	"trial/internal/text/phrase"
 	"trial/sim/internal/gotest"
 	"trial/sim/report"
 	"trial/sim/trialrun"

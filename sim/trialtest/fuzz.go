@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"trial/engine"
-	"trial/internal/escape"
-	"trial/internal/lessgc"
+	"trial/internal/machine/lessgc"
+	"trial/internal/text/escape"
 	"trial/sim/internal/gotest"
 	"trial/sim/trialrun"
 	"trial/sim/trialtest/internal/guided"

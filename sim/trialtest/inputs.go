@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"trial/faults"
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 	"trial/sim/internal/gotest"
 	"trial/sim/trialrun"
 )

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/escape"
-	"trial/internal/lessgc"
-	"trial/internal/phrase"
+	"trial/internal/machine/lessgc"
+	"trial/internal/text/escape"
+	"trial/internal/text/phrase"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/seededrand"
 	"trial/sim/report/verdict"

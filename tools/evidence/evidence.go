@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"trial/internal/atomicfile"
+	"trial/internal/file/atomicfile"
 )
 
 // Page is the path of the evidence in the project.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sync"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/tools/mutation/planted"
 )
 

@@ -12,7 +12,7 @@ import (
 // unordered map there would make seeds impossible to replay.
 var Deterministic = []string{
 	"clock", "clock/virtual", "engine", "sim/testkit/echo", "engine/kafka/...", "client/...", "net/simnet", "disk/ext4", "disk/simdisk", "faults/...",
-	"checks", "checks/...", "sim", "sim/climate", "sim/inject", "sim/cluster/...", "sim/brokers/internal/observe", "sim/service", "sim/trialrun", "internal/linsearch", "internal/record", "internal/record/codec", "internal/wire", "internal/must", "internal/javahash", "internal/mutant", "cmd/simrun/internal/explore",
+	"checks", "checks/...", "sim", "sim/climate", "sim/inject", "sim/cluster/...", "sim/brokers/internal/observe", "sim/service", "sim/trialrun", "internal/data/linsearch", "internal/kafka/record", "internal/kafka/record/codec", "internal/kafka/wire", "internal/must", "internal/kafka/javahash", "internal/mutant", "cmd/simrun/internal/explore",
 }
 
 // floats are the packages that may use floating-point numbers: their results must be equal to those of

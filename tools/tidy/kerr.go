@@ -7,7 +7,7 @@ import (
 
 const (
 	kerrPackage  = "github.com/twmb/franz-go/pkg/kerr"
-	xkerrPackage = "internal/xkerr"
+	xkerrPackage = "internal/kafka/xkerr"
 )
 
 // NewKerr reports the uses of package kerr that do not compile with franz-go 1.18, or that have another result there.

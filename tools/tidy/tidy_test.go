@@ -96,7 +96,7 @@ func Now() int64 {
 `+"\nfunc long() {\n"+strings.Repeat("\tNow()\n", MaxFuncLines+2)+"}\n"+strings.Repeat("\n", MaxFileLines))
 	write("engine/kafka/kafka.go", "// Package kafka is a dummy.\n//\n// Not here: all.\npackage kafka\n")
 	write("stray/stray.go", "package stray\n\nvar kerr struct{ New int }\nvar _ = kerr.New\n")
-	write("internal/xkerr/xkerr.go", "package xkerr\n\nvar New int\n")
+	write("internal/kafka/xkerr/xkerr.go", "package xkerr\n\nvar New int\n")
 	write("net/net.go", "// Package net is a dummy.\n//\n// Not here: all.\npackage net\n")
 	write("clock/clock.go", "// Package clock (internal) is a dummy.\n//\n// Not here: all.\npackage clock\n")
 	write("sim/sim.go", "package sim\n\nimport (\n\t\"runtime\"\n\t_ \"testing\"\n)\n\nvar N = runtime.NumCPU()\n")

@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/internal/cli"
-	"trial/internal/input"
+	"trial/internal/file/input"
 	"trial/sim/brokers"
 	simprogram "trial/sim/linux"
 	"trial/sim/service/spec"

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"trial/internal/input"
+	"trial/internal/file/input"
 	"trial/sim/service/spec"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"trial/internal/atomicfile"
-	"trial/internal/escape"
-	"trial/internal/input"
+	"trial/internal/file/atomicfile"
+	"trial/internal/file/input"
+	"trial/internal/text/escape"
 	"trial/sim/cluster/plan"
 	"trial/sim/report/verdict"
 	"trial/try/internal/report"

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"trial/internal/cli"
-	"trial/internal/input"
-	"trial/internal/parallel"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/input"
+	"trial/internal/machine/parallel"
 	"trial/sim/cluster/plan"
 	"trial/sim/service/baseline"
 	"trial/sim/service/spec"

@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"trial/internal/atomicfile"
 	"trial/internal/cli"
-	"trial/internal/input"
+	"trial/internal/file/atomicfile"
+	"trial/internal/file/input"
 	"trial/sim/service/spec"
 	"trial/try/internal/runner"
 )

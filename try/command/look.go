@@ -16,7 +16,7 @@ import (
 	"golang.org/x/term"
 
 	"trial/internal/cli"
-	"trial/internal/input"
+	"trial/internal/file/input"
 	"trial/try/internal/look"
 	"trial/try/internal/runner"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/internal/cli"
-	"trial/internal/lessgc"
+	"trial/internal/machine/lessgc"
 	"trial/sim/testkit/testapp"
 	"trial/sim/testkit/trytest"
 )

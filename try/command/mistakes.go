@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"trial/internal/escape"
-	"trial/internal/input"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/input"
+	"trial/internal/text/escape"
+	"trial/internal/text/phrase"
 	"trial/sim/service/baseline"
 	"trial/sim/service/spec"
 	"trial/try/internal/report"

@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"trial/internal/input"
+	"trial/internal/file/input"
 	"trial/sim/service/project"
 	"trial/sim/service/spec"
 	"trial/sim/strimzi"

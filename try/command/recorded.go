@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"trial/internal/input"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/input"
 	"trial/sim/linux/supervisor"
 	"trial/sim/service/spec"
 	"trial/try/internal/report"

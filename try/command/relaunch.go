@@ -16,9 +16,9 @@ import (
 	"golang.org/x/term"
 
 	"trial/internal/cli"
-	"trial/internal/escape"
-	"trial/internal/input"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/input"
+	"trial/internal/text/escape"
 	"trial/sim/service/oci"
 	"trial/sim/service/spec"
 	"trial/try/internal/relaunch"

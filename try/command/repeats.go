@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/internal/cli"
-	"trial/internal/input"
+	"trial/internal/file/input"
 	"trial/sim/report/verdict"
 	"trial/sim/service/spec"
 )

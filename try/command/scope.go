@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/internal/cli"
-	"trial/internal/input"
+	"trial/internal/file/input"
 	"trial/sim/service"
 	"trial/try/internal/report"
 )

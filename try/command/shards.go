@@ -13,11 +13,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"trial/internal/atomicfile"
 	"trial/internal/cli"
-	"trial/internal/escape"
-	"trial/internal/input"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/atomicfile"
+	"trial/internal/file/input"
+	"trial/internal/text/escape"
 	"trial/sim/report/verdict"
 	"trial/try/internal/report"
 	"trial/try/internal/shard"

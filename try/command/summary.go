@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"trial/internal/escape"
-	"trial/internal/input"
+	"trial/internal/file/input"
+	"trial/internal/text/escape"
 	"trial/try/internal/report"
 )
 

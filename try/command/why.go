@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/internal/cli"
-	"trial/internal/input"
-	"trial/internal/parallel"
+	"trial/internal/file/input"
+	"trial/internal/machine/parallel"
 	simprogram "trial/sim/linux"
 	"trial/sim/report/why"
 	"trial/sim/service/promise"

@@ -11,7 +11,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/control/quorum"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 const minISRConfig = "min.insync.replicas"

@@ -8,7 +8,7 @@ import (
 	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // applier applies the committed part of the log to the image. It reads and applies at most 1

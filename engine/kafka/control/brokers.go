@@ -12,7 +12,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/view"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // onRegister registers a new incarnation of a broker (ClusterControlManager.registerBroker).

@@ -8,7 +8,7 @@ import (
 
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/control/quorum"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // topicsToDelete are the topics in a DeleteTopics request, by name or by id.

@@ -8,7 +8,7 @@ import (
 
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/control/quorum"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // maxBalance is the maximum number of preferred leaders that are elected at a time

@@ -5,7 +5,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/ondemand"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // Refusal returns a response with the same error for every part of the request.

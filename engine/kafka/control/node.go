@@ -8,7 +8,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/plog"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // Node contains one node's member of the metadata quorum, its metadata image and its

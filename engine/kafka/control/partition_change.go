@@ -6,7 +6,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
 	"trial/engine/kafka/weakness"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // election determines which replicas may become leader.

@@ -9,7 +9,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/control/quorum"
 	"trial/engine/timers"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // registrar registers this node as a controller, if it is one. Before it raises a feature

@@ -10,7 +10,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // errSnapshot means that the beginning of the metadata log was deleted and no snapshot replaces

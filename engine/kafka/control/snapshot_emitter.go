@@ -5,7 +5,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/control/quorum"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // emitter writes a metadata snapshot when enough records were applied since the last one, or

@@ -9,7 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/control/image"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // batch encodes metadata records at an offset and in an epoch.

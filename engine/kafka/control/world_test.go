@@ -12,7 +12,7 @@ import (
 	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 	"trial/sim"
 	"trial/sim/testhost"
 )

@@ -13,7 +13,7 @@ import (
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
 	"trial/engine/timers"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // Shard connects a state machine to its partition for one leader epoch. It loads the log and

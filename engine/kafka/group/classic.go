@@ -9,9 +9,9 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/coord"
 	"trial/engine/kafka/view"
-	"trial/internal/javahash"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/javahash"
 	"trial/internal/must"
-	"trial/internal/xslices"
 )
 
 // phase is the state of a classic group (ClassicGroupState). There is none for a deleted group,

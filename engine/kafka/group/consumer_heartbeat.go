@@ -12,7 +12,7 @@ import (
 
 	"trial/engine/kafka/group/assign"
 	"trial/engine/kafka/view"
-	"trial/internal/javahash"
+	"trial/internal/kafka/javahash"
 )
 
 // writeTo writes the error into a response.

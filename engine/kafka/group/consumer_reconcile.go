@@ -12,8 +12,8 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/group/assign"
 	"trial/engine/kafka/view"
-	"trial/internal/xkerr"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/xkerr"
 )
 
 // regexRefreshInterval is the minimum time between two evaluations of a regular expression

@@ -9,8 +9,8 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/coord"
 	"trial/engine/kafka/view"
-	"trial/internal/xkerr"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/xkerr"
 )
 
 // expire deletes offsets whose retention has ended, and empty groups without offsets (KIP-211,

@@ -3,7 +3,7 @@ package group
 import (
 	"trial/engine/kafka/group/assign"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Summary is the current state of a group, for people. It includes changes that are not committed yet.

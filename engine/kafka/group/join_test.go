@@ -10,7 +10,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/javahash"
+	"trial/internal/kafka/javahash"
 )
 
 func TestInitialRebalanceDelayWaitsForMembers(t *testing.T) {

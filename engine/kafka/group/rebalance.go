@@ -8,7 +8,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/coord"
 	"trial/engine/timers"
-	"trial/internal/javahash"
+	"trial/internal/kafka/javahash"
 	"trial/internal/must"
 )
 

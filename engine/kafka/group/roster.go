@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"trial/engine/kafka/coord"
-	"trial/internal/javahash"
+	"trial/internal/kafka/javahash"
 )
 
 // The states of a member of a managed group, with the values in the records of consumer groups

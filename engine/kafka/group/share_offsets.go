@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/group/assign"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // SharePartitions returns the initialized partitions of a share group. Read only.

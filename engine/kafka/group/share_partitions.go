@@ -7,7 +7,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/coord"
 	"trial/engine/kafka/group/assign"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // sharePartitions says for which partitions the share coordinators have state of a group

@@ -8,7 +8,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/group/assign"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // streamsKind has the records StreamsGroupMetadata to StreamsGroupTopology.

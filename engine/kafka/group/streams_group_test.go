@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 func TestAStreamsGroupWaitsForItsTopicsAndTheInitialDelay(t *testing.T) {

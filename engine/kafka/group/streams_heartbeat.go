@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/coord"
-	"trial/internal/xkerr"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/xkerr"
 )
 
 // streamsEdit is an edit of a streams group.

@@ -6,7 +6,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/group/assign"
 	"trial/engine/timers"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // updateTargetAssignment computes the target assignment of the group epoch, if it is due. While topics are not usable,

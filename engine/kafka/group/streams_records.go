@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/coord"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // streamsStateOffset is added to the state of a member in its record: streams groups count their states from 1.

@@ -10,9 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/group/assign"
-	"trial/internal/javahash"
-	"trial/internal/xkerr"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/javahash"
+	"trial/internal/kafka/xkerr"
 )
 
 type (

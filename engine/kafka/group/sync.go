@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // syncError is the error response to a SyncGroup.

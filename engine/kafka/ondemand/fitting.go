@@ -6,8 +6,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/wire"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/wire"
+	"trial/internal/kafka/xkerr"
 )
 
 // CanGet reports whether a request has the version and the fields without which Kafka never returns an error of its API.

@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"trial/engine"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // Origin is the source of an append on a leader (AppendOrigin).

@@ -9,7 +9,7 @@ import (
 
 	"trial/engine/kafka/plog/format"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // Whatever the leader epoch file contains, a restart keeps all records and serves them with the

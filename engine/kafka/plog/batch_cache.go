@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"trial/engine/kafka/view"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // entry is the summary of a batch that is kept in memory.

@@ -9,7 +9,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/plog/format"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // pageLoader reads pages that are not in memory, one region of one file at a time.

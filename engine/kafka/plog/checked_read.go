@@ -3,7 +3,7 @@ package plog
 import (
 	"fmt"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // ReadChecked is Read with verification, for callers that use the records themselves. If the

@@ -10,7 +10,7 @@ import (
 	"trial/engine/kafka/internal/clean"
 	"trial/engine/kafka/plog/format"
 	"trial/engine/timers"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // Compactor is the part of a cleaner that is reused from log to log: the offset map and buffers

@@ -14,7 +14,7 @@ import (
 
 	"trial/engine/kafka/internal/clean"
 	"trial/engine/kafka/plog/format"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // table is a compacted log with the expected content.

@@ -6,7 +6,7 @@ import (
 	"trial/clock"
 	"trial/disk/simdisk"
 	"trial/engine"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 	"trial/sim"
 	"trial/sim/testhost"
 )

@@ -11,7 +11,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // content is the state of a log in the model: its start, its end if it has no batches, and the

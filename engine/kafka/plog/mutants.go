@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"trial/engine"
+	"trial/internal/kafka/record"
 	"trial/internal/mutant"
-	"trial/internal/record"
 )
 
 // bugLOG01 is mutant LOG-01: the file of a new segment is synced, but not the directory that

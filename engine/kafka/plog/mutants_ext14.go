@@ -1,8 +1,8 @@
 package plog
 
 import (
+	"trial/internal/kafka/record"
 	"trial/internal/mutant"
-	"trial/internal/record"
 )
 
 // bugEXT14 is the mutant EXT-14 (KAFKA-6003): a follower checks the sequence numbers of fetched batches

@@ -1,8 +1,8 @@
 package plog
 
 import (
+	"trial/internal/kafka/record"
 	"trial/internal/mutant"
-	"trial/internal/record"
 )
 
 // bugEXT23 is the mutant EXT-23 (KAFKA-19446): every marker is checked as with transaction version 1, so one with the

@@ -1,8 +1,8 @@
 package plog
 
 import (
+	"trial/internal/kafka/record"
 	"trial/internal/mutant"
-	"trial/internal/record"
 )
 
 // bugSyn08 is mutant SYN-08: a duplicate counts as activity of its producer, but only on the leader

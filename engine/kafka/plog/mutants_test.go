@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"trial/engine"
+	"trial/internal/kafka/record"
 	"trial/internal/mutant"
-	"trial/internal/record"
 )
 
 // infected checks that the mutant was reached and changed the result.

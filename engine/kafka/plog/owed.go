@@ -6,7 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // Owed lists the work of an open log on its files.

@@ -8,7 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // bench is a log on a fake host, for tests of single rules.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // checkProducers checks the batches of an append against the producer state of the log

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // numBatchesToRetain is the number of batches that are stored for a producer: as many as may be

@@ -8,7 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/engine"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 func TestLocateGivesWholeBatchesWithinItsBounds(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/plog"
 	"trial/host"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // owner is a program that runs the operations of a benchmark on logs.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"trial/internal/record"
-	"trial/internal/record/codec"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/record/codec"
 )
 
 // Look is the result of inspecting the records in a client's batch.

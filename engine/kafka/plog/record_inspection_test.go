@@ -4,8 +4,8 @@ import (
 	"reflect"
 	"testing"
 
-	"trial/internal/record"
-	"trial/internal/record/codec"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/record/codec"
 )
 
 // Records that are read as a stream are checked by the same rules as those in memory.

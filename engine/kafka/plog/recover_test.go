@@ -11,7 +11,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/plog/format"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // image returns a disk with these segment files, all durable.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // Rules are the requirements of a topic for the records of producers, at one point in time.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"trial/engine/kafka/plog/format"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // indexMisleads reports whether the offset index is wrong: a read from a position in the index

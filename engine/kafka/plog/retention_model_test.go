@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // shrinking runs a log from whose front segments are removed repeatedly, together with all

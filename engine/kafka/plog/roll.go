@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"trial/engine"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // maybeRoll starts a new segment if the append does not fit into the active one

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"math"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // scan splits the bytes of a segment file into batches, in order, and verifies each of them:

@@ -5,8 +5,8 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/plog/format"
-	"trial/internal/prefetch"
-	"trial/internal/record"
+	"trial/internal/data/prefetch"
+	"trial/internal/kafka/record"
 )
 
 // segment is one file of a log, with its batch entries and indexes as far as they are in

@@ -7,7 +7,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/plog/format"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // ten returns a log of ten segments, each with one batch of two records. The batches are one

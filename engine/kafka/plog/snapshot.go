@@ -9,7 +9,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/plog/format"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // A snapshot contains the producer state of all batches below an offset. The offset is the name

@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"trial/engine"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // LookupTimestamp finds the first record below limit whose timestamp is at or

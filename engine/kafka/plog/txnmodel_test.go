@@ -6,7 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // In the model, producers 10 to 12 use transactions.

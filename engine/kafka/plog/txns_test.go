@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"trial/engine/kafka/internal/clean"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // transactional returns a transactional batch of n records.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // validate checks whether a leader may append these bytes. It returns 0 or a kerr code

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"testing"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 func TestLeaderRejectsInvalidBatches(t *testing.T) {

@@ -3,7 +3,7 @@ package plog
 import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // Guard proves that the transaction coordinator has verified a transaction that is about to

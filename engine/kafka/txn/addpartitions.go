@@ -4,7 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // transactionError returns the result for a transaction with the same code for all partitions.

@@ -6,7 +6,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // markerQueue contains the markers for the partitions that one broker leads

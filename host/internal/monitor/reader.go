@@ -8,7 +8,7 @@ import (
 
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/image"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // preview has the limits for the parts of a record in a response.

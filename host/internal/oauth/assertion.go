@@ -13,7 +13,7 @@ import (
 	"github.com/go-jose/go-jose/v4"
 
 	"trial/host/internal/tlsconf"
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 )
 
 const (

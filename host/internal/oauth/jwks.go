@@ -13,7 +13,7 @@ import (
 
 	"github.com/go-jose/go-jose/v4"
 
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 )
 
 // minRSABits is the least size of a key that RFC 7518 allows.

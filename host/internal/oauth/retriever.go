@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 )
 
 const tokenURL = prefix + "token.endpoint.url"

@@ -10,7 +10,7 @@ import (
 	"os"
 	"strings"
 
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 )
 
 // store has the configs of a key store or a trust store (DefaultSslEngineFactory).

@@ -12,7 +12,7 @@ import (
 	"trial/client"
 	"trial/client/ask"
 	"trial/clock"
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"

@@ -9,7 +9,7 @@ import (
 
 	"trial/client/ask"
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 	"trial/sim/brokers/inprocess"
 	"trial/sim/cluster/plan"
 )

@@ -10,7 +10,7 @@ import (
 	"trial/client"
 	"trial/client/ask"
 	"trial/clock"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )

@@ -13,8 +13,8 @@ import (
 
 	"trial/client/ask"
 	"trial/clock"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/plan"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // The reasons why a request is not compared on another engine.

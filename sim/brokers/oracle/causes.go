@@ -12,8 +12,8 @@ import (
 
 	"trial/client/requests"
 	"trial/engine/kafka"
-	"trial/internal/record"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/record"
 )
 
 // These functions recognize the cause of a deviation, from the requests and from Kafka's responses.

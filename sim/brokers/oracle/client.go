@@ -8,7 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 	"trial/sim/cluster/plan"
 )
 

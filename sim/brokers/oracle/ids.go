@@ -12,8 +12,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/record"
-	"trial/internal/wire"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/wire"
 )
 
 // memberID returns the member id in Kafka's response to a request that may create a member, or "".

@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
-	"trial/internal/wire"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/wire"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"

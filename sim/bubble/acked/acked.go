@@ -28,7 +28,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // Recorder is a kgo.Hook. Pass it to a client with kgo.WithHooks. Several clients can

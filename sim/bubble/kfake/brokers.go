@@ -11,7 +11,7 @@ import (
 
 	"trial/clock"
 	"trial/host/serve"
-	"trial/internal/traceback"
+	"trial/internal/text/traceback"
 	"trial/sim/bubble"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"

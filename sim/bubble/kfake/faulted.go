@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // faulted builds the errors that faults have for one request. A response repeats the entities of its request, in

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // GroupInfo describes a consumer group or a share group.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // layout is what the methods have changed in a cluster, and may have to restore.

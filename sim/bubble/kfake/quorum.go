@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // The brokers are also the voters of the metadata quorum. A removed broker leaves it (KIP-853), so that the others

@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // read reads the requests of the client.

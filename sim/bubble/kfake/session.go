@@ -8,7 +8,7 @@ import (
 	"sync"
 	"syscall"
 
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // session is a connection of a client. It passes requests to the control functions and to the broker, and sends

@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // Brokers have the ids 1, 2 and so on, and addresses of their own. Clients see the ids 0, 1 and so on, and the

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // named returns the element with a name from each list, or a zero value.

@@ -11,8 +11,8 @@ import (
 	events "trial/checks/history"
 	"trial/checks/wiretap"
 	"trial/engine"
-	"trial/internal/xkerr"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/xkerr"
 	"trial/sim"
 	"trial/sim/cluster/plan"
 )

@@ -9,7 +9,7 @@ import (
 
 	"trial/client"
 	"trial/engine/kafka/setup"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/climate"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Action is a "do" line: something that a person does at a given time, such as sending a record, starting a consumer

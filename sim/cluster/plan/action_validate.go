@@ -13,7 +13,7 @@ import (
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/configs"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/climate"
 )
 

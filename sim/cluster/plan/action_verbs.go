@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // actionVerb is the syntax of an action.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Assignment has the replicas of each partition, with the preferred leader first. Its text is that of

@@ -8,7 +8,7 @@ import (
 
 	"trial/client"
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // clientConfig is a config of a client with Kafka's name.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // OnePrefix, before the class of a refuse fault, limits it to the first request.

@@ -1,6 +1,6 @@
 package plan
 
-import "trial/internal/javahash"
+import "trial/internal/kafka/javahash"
 
 // CoordinatorPartition is the partition of a group or a transactional id in its internal topic
 // (GroupCoordinatorService.partitionFor).

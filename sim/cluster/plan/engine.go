@@ -8,8 +8,8 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 )
 
 // Engine is a broker other than Trial's own, such as a release of Apache Kafka. The text of a plan has only its name.

@@ -13,7 +13,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // offerGaps returns the lines that cannot work with what the first run has found.

@@ -8,7 +8,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/climate"
 	"trial/sim/cluster/where"
 )

@@ -7,8 +7,8 @@ import (
 	"trial/client/ask"
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 )
 
 // Offer is what a described Engine has shown in its first run (sim/brokers/firstrun).

@@ -11,7 +11,7 @@ import (
 	"trial/client/workload"
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/climate"
 	"trial/sim/cluster/where"
 )

@@ -7,7 +7,7 @@ import (
 
 	"trial/engine/kafka/plog/format"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // FileKinds are the kinds of files and directories that a disk fault can name, with the operations that brokers

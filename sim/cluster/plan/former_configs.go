@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // The timeout of a broker's session with KRaft and with ZooKeeper. In a plan the first one sets both.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 )
 
 // MaxBytes is the largest size of the text of a plan.

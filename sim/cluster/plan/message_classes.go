@@ -7,7 +7,7 @@ import (
 
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // AnswerSuffix turns the name of a class of requests into that of their responses.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"trial/engine/kafka/control/configs"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Each setting has one of three origins. It is Kafka's default if the plan lacks it, drawn by the seed if Plan.Drawn or Topic.Drawn

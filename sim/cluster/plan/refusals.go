@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // The errors that several classes of requests have.

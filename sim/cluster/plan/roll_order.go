@@ -3,7 +3,7 @@ package plan
 import (
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // RollOrder returns the order in which Strimzi's KafkaRoller restarts the nodes: first nodes that

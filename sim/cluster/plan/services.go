@@ -10,8 +10,8 @@ import (
 
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 )
 
 // Service is a server that the brokers of an engine need, such as etcd or an object store, or a job that sets one up.

@@ -9,7 +9,7 @@ import (
 
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/configs"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // SettingNotes returns a note for each config in a plan that doesn't take effect as it does in Kafka. Validation

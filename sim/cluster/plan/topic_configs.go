@@ -7,7 +7,7 @@ import (
 
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
-	"trial/internal/spell"
+	"trial/internal/text/spell"
 )
 
 // checkTopicConfigs returns the error with which a controller would refuse the configs of a new topic.

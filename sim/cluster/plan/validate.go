@@ -10,9 +10,9 @@ import (
 	"trial/clock"
 	"trial/engine/kafka"
 	"trial/faults"
+	"trial/internal/kafka/wire"
 	"trial/internal/mutant"
-	"trial/internal/spell"
-	"trial/internal/wire"
+	"trial/internal/text/spell"
 	"trial/sim/climate"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"trial/checks/access"
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim"
 	"trial/sim/cluster/internal/audit"
 	"trial/sim/cluster/plan"

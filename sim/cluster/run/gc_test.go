@@ -1,5 +1,5 @@
 package run
 
-import "trial/internal/lessgc"
+import "trial/internal/machine/lessgc"
 
 func init() { lessgc.Set() }

@@ -19,7 +19,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
 	"trial/engine/kafka/weakness"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/internal/audit"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"

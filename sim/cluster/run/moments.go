@@ -5,7 +5,7 @@ import (
 
 	"trial/checks/wiretap"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // AwaitsMoment reports whether a fault waits for a moment of a guest.

@@ -7,7 +7,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/table"
+	"trial/internal/data/table"
 )
 
 // Outage contains the longest times in which clients could not use a partition. A span includes the

@@ -7,7 +7,7 @@ import (
 	"trial/checks"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )

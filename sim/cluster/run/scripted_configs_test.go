@@ -9,7 +9,7 @@ import (
 
 	"trial/client"
 	"trial/clock"
-	"trial/internal/record/codec"
+	"trial/internal/kafka/record/codec"
 	"trial/sim/cluster/scripted"
 )
 

@@ -11,7 +11,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/group"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scripted"
 	"trial/sim/cluster/world"

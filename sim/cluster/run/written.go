@@ -9,8 +9,8 @@ import (
 
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/wire"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/wire"
+	"trial/internal/kafka/xkerr"
 )
 
 // A run shows nothing if fewer than one in writtenShare of its records were written. With fewer

@@ -10,7 +10,7 @@ import (
 	"trial/client/workload"
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 )
 

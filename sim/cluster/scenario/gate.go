@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"trial/client/workload"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 )
 

@@ -7,7 +7,7 @@ import (
 	"trial/client/workload"
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"trial/engine/kafka/control/configs"
+	"trial/internal/data/xslices"
 	"trial/internal/mutant"
-	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 

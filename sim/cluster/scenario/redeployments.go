@@ -8,7 +8,7 @@ import (
 	"trial/client"
 	"trial/client/workload"
 	"trial/engine"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 )
 

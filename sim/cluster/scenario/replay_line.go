@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/sim/cluster/plan"
 )
 

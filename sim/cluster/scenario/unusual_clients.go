@@ -9,7 +9,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 )
 

@@ -12,7 +12,7 @@ import (
 	"trial/client/workload"
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/configs"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 )
 

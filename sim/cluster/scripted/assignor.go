@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"trial/client"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim"
 )
 

@@ -9,7 +9,7 @@ import (
 	"trial/client"
 	"trial/client/workload"
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )

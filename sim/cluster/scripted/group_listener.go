@@ -5,7 +5,7 @@ import (
 
 	"trial/checks/history"
 	"trial/client"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // memberCallbacks returns the configuration of the member, with the callbacks of the program. These call those of the caller.

@@ -8,7 +8,7 @@ import (
 	"trial/checks/history"
 	"trial/client"
 	"trial/client/workload"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 func (l *groupProgram) onAssigned(parts []client.TopicPartition) {

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"trial/client"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // The calls of this file change what the caller sees at once, and the client in the next event of its process. They are

@@ -6,7 +6,7 @@ import (
 
 	"trial/client"
 	"trial/client/workload"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 	"trial/sim/cluster/plan"
 )
 

@@ -7,7 +7,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // shareProgram is one incarnation of a ShareConsumer.

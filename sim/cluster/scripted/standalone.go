@@ -6,7 +6,7 @@ import (
 
 	"trial/client"
 	"trial/client/workload"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // StandaloneConsumer starts a consumer that the caller polls, and that has no group. It reads the partitions of Assign.

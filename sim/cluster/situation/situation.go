@@ -8,8 +8,8 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/internal/data/xslices"
 	"trial/internal/must"
-	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 

@@ -3,7 +3,7 @@ package situation
 import (
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Work is something that brokers do only after some time or on request, so that a short run may lack it.

@@ -7,8 +7,8 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/wire"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/wire"
 	"trial/sim/cluster/plan"
 )
 

@@ -6,7 +6,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/acl"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 )
 

@@ -9,7 +9,7 @@ import (
 	"trial/disk/simdisk"
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // filePosition is a byte position in a log file of a broker.

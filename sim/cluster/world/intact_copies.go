@@ -7,7 +7,7 @@ import (
 	"trial/disk/simdisk"
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // corruptLog is a log of a broker with corrupted bytes that are not repaired yet.

@@ -9,7 +9,7 @@ import (
 
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim"
 	"trial/sim/cluster/plan"
 )

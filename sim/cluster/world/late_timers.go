@@ -4,7 +4,7 @@ import (
 	"trial/clock"
 	"trial/engine/timers"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/inject"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"trial/checks/bytes"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // segment returns a segment with one batch for each leader epoch.

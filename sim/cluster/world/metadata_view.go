@@ -6,7 +6,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/control/image"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // registeredPartition is a partition in the newest committed metadata.

@@ -13,7 +13,7 @@ import (
 	"trial/client/ask"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 	"trial/sim/cluster/plan"
 )
 

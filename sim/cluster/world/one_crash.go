@@ -8,7 +8,7 @@ import (
 	"trial/engine/kafka/plog/format"
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 )
 

@@ -8,7 +8,7 @@ import (
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim"
 	"trial/sim/cluster/plan"
 )

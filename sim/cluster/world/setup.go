@@ -10,7 +10,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 	"trial/net/simnet"
 	"trial/sim"
 	"trial/sim/cluster/plan"

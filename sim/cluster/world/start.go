@@ -7,8 +7,8 @@ import (
 	"trial/engine"
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/image"
-	"trial/internal/record"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/record"
 	"trial/sim/cluster/plan"
 )
 

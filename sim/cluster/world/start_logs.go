@@ -14,7 +14,7 @@ import (
 	"trial/client"
 	"trial/client/workload"
 	"trial/engine"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 	"trial/sim/cluster/plan"
 )
 

@@ -8,7 +8,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 )
 

@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/escape"
-	"trial/internal/testcache"
+	"trial/internal/machine/testcache"
+	"trial/internal/text/escape"
 	"trial/sim/detruntime"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/process"

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/escape"
-	"trial/internal/traceback"
+	"trial/internal/text/escape"
+	"trial/internal/text/traceback"
 	"trial/sim/internal/testrun"
 	"trial/sim/internal/usercode"
 )

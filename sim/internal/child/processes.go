@@ -19,8 +19,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/atomicfile"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/atomicfile"
 	"trial/sim/detruntime"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/memory"

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	_ "trial/internal/lessgc" // it prepares the heap of a run
+	_ "trial/internal/machine/lessgc" // it prepares the heap of a run
 	"trial/sim/cluster/run"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"trial/internal/traceback"
+	"trial/internal/text/traceback"
 )
 
 // Coroutine is a goroutine that takes turns with the simulation. iter.Pull switches between them without Go's scheduler, whereas

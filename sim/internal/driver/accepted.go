@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/escape"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/escape"
 	"trial/sim/cluster/scenario"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"

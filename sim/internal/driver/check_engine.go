@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/escape"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/escape"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"

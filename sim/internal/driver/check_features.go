@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testconfig"

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/escape"
-	"trial/internal/testcache"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/machine/testcache"
+	"trial/internal/text/escape"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testconfig"

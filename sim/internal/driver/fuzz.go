@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/escape"
-	"trial/internal/lessgc"
+	"trial/internal/machine/lessgc"
+	"trial/internal/text/escape"
 	"trial/sim/internal/child"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"

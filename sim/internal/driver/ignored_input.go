@@ -7,8 +7,8 @@ import (
 	"sync"
 	"testing"
 
-	"trial/internal/escape"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/escape"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/testrun"
 	"trial/sim/report/verdict"

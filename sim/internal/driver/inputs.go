@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testconfig"

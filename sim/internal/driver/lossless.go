@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/testrun"

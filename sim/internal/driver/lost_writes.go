@@ -1,7 +1,7 @@
 package driver
 
 import (
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/testrun"
 	"trial/sim/service/coverage"

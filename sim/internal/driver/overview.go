@@ -11,8 +11,8 @@ import (
 
 	"trial/checks"
 	"trial/faults"
-	"trial/internal/atomicfile"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/atomicfile"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
 	"trial/sim/internal/usercode"

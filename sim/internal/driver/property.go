@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/escape"
-	"trial/internal/lessgc"
+	"trial/internal/machine/lessgc"
+	"trial/internal/text/escape"
 	"trial/sim/internal/child"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/property"

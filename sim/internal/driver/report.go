@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/atomicfile"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/atomicfile"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/child"
 	"trial/sim/internal/gotest"

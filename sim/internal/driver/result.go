@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/report"
 	"trial/sim/report/verdict"

@@ -5,7 +5,7 @@ import (
 	"os"
 	"time"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 )
 
 // progressEvery is the real time between two lines about shrinking, and before the first one.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/escape"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/escape"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
 	"trial/sim/linux/exits"

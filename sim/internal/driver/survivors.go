@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/internal/memory"
 	"trial/sim/internal/sharedmem"
 	"trial/sim/internal/testrun"

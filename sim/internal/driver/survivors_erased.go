@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/internal/memory"
 	"trial/sim/internal/sharedmem"
 	"trial/sim/internal/testrun"

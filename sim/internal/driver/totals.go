@@ -6,7 +6,7 @@ import (
 	"sync"
 	"testing"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/internal/testrun"
 	"trial/sim/linux/exits"
 	"trial/sim/report"

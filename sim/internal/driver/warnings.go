@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/escape"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/escape"
 	"trial/sim/internal/testrun"
 	"trial/sim/linux/exits"
 	"trial/sim/report"

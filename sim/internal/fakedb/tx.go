@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"trial/checks/wiretap"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/promise"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/sim/report"
 )
 

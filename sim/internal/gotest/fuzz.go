@@ -8,7 +8,7 @@ import (
 	"runtime"
 	"testing"
 
-	"trial/internal/atomicfile"
+	"trial/internal/file/atomicfile"
 )
 
 // envFound names the folder in which the workers of the fuzzer leave the plans of their failures. A worker has no time for shrinking,

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/atomicfile"
+	"trial/internal/file/atomicfile"
 )
 
 // Corpus has the inputs of a fuzz target in testdata/fuzz: the words of each file, by its path.

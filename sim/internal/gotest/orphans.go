@@ -12,7 +12,7 @@ import (
 	"sync"
 	"testing"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 )
 
 // A Store is named after its test, so renaming a test or a subtest would silently retire its regression cases.

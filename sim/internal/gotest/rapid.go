@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/atomicfile"
+	"trial/internal/file/atomicfile"
 )
 
 // failFileVersion is the version of rapid's format; it ignores other files.

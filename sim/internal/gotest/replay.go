@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/sim/detruntime"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/testcache"
+	"trial/internal/machine/testcache"
 	"trial/sim/climate"
 )
 

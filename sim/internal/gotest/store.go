@@ -12,7 +12,7 @@ import (
 	"testing"
 	"unicode"
 
-	"trial/internal/atomicfile"
+	"trial/internal/file/atomicfile"
 )
 
 // PlanSuffix ends the name of a plan file.

@@ -9,7 +9,7 @@ import (
 
 	"trial/checks/history"
 	"trial/checks/wiretap"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 	"trial/sim/cluster/scripted"
 	"trial/sim/service/promise"
 )

@@ -8,7 +8,7 @@ import (
 	"time"
 	"unsafe"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/internal/memory"
 	"trial/sim/internal/usercode"
 	"trial/sim/service/promise"

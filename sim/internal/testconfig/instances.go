@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/service"
 )

@@ -3,7 +3,7 @@ package testrun
 import (
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/coverage"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"trial/engine/kafka/weakness"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/aiming"
 	"trial/sim/internal/property"

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testconfig"

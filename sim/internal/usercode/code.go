@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/internal/memory"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/internal/gotest"
 	"trial/sim/service/baseline"
 )

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/internal/traceback"
+	"trial/internal/text/traceback"
 )
 
 // Frame is one line of a stack.

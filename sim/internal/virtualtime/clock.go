@@ -15,7 +15,7 @@ import (
 	"time"
 	"unsafe"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim"
 	"trial/sim/internal/memory"
 	"trial/sim/internal/process"

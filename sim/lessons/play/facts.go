@@ -9,9 +9,9 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/phrase"
-	"trial/internal/record"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/record"
+	"trial/internal/text/phrase"
 	"trial/sim/report/recording"
 )
 

@@ -3,7 +3,7 @@ package play
 import (
 	"fmt"
 
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/report/recording"
 )
 

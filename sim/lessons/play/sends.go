@@ -9,9 +9,9 @@ import (
 
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/phrase"
-	"trial/internal/record"
-	"trial/internal/wire"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/wire"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/scripted"
 	"trial/sim/report/recording"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )

@@ -6,8 +6,8 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scripted"
 )

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"trial/checks/history"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/scripted"
 	"trial/sim/report/recording"
 )

@@ -9,7 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
-	"trial/internal/spell"
+	"trial/internal/text/spell"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )

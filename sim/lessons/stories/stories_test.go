@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/internal/lessgc"
+	"trial/internal/machine/lessgc"
 	"trial/sim/cluster/plan"
 	"trial/sim/lessons/play"
 	"trial/sim/testkit/sweep"

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"trial/client"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/scripted"
 )
 

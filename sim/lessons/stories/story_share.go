@@ -3,7 +3,7 @@ package stories
 import (
 	"fmt"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 var shareConsumers = Story{

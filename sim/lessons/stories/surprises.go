@@ -11,8 +11,8 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/xkerr"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/xkerr"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scripted"
 )

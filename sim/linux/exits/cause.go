@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Printed is a line of output.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 )
 
 // Warnings returns those for the exits of a run. calm has the exits of the run without faults: a service that also ends there, as after

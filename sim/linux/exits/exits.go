@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/report/verdict"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/verdict"
 )
 

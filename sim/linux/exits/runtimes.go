@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/traceback"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/traceback"
 )
 
 // A runtime tells why it ends a program only on the standard error, so this file has to read text.

@@ -6,7 +6,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/report/recording"

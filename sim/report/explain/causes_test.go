@@ -10,7 +10,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 	"trial/sim"
 	"trial/sim/cluster/plan"
 	"trial/sim/report/recording"

@@ -10,8 +10,8 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/escape"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/escape"
 	"trial/sim/report/recording"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"trial/checks"
 	"trial/engine/kafka/view"
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/report/recording"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/recording"
 )
 

@@ -7,7 +7,7 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // fault adds the last fault that hit a node in [since, until], with its duration if it has ended by then. It

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"trial/checks/history"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/recording"
 )
 

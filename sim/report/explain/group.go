@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"trial/engine/kafka/view"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/report/recording"
 )
 

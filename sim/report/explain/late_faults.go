@@ -5,7 +5,7 @@ import (
 
 	"trial/checks"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/report/recording"
 )

@@ -6,7 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // partitionSteps adds the last changes of the leader and of the ISR, and the faults behind them.

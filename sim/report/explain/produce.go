@@ -9,7 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/report/recording"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"trial/checks"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 )
 

@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/view"
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 )
 
 // rejectedFetch explains a high watermark that counts a follower whose fetch was answered with a diverging epoch:

@@ -7,9 +7,9 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/phrase"
-	"trial/internal/wire"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/wire"
+	"trial/internal/text/phrase"
 	"trial/sim/report/recording"
 )
 

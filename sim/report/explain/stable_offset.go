@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"trial/engine/kafka/view"
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 )
 
 // openTransaction explains a response with records of an open transaction, which begins at the offset of the

@@ -10,7 +10,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 	"trial/sim/report/recording"
 )
 

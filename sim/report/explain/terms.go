@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"trial/checks"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // promiseOf returns the guarantee that a fact has violated. A rule may have several.

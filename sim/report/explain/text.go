@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"trial/clock"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 )
 
 // width is the number of columns of a terminal.

@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // BrokerLog returns the lines of all brokers by time. For processes they come from the logs of the result, which also have

@@ -7,7 +7,7 @@ import (
 
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Progress is what a consumer group has done with the records of a partition.

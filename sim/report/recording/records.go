@@ -8,7 +8,7 @@ import (
 	"trial/checks/wiretap"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Record is a record that a producer has sent.

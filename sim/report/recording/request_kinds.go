@@ -10,10 +10,10 @@ import (
 
 	"trial/checks"
 	"trial/checks/bytes"
-	"trial/internal/phrase"
-	"trial/internal/record"
-	"trial/internal/wire"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/wire"
+	"trial/internal/text/phrase"
 )
 
 // described collects the parts of one request.

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 func (d *described) shareHeartbeat(q *kmsg.ShareGroupHeartbeatRequest, resp *kmsg.ShareGroupHeartbeatResponse) {

@@ -6,7 +6,7 @@ import (
 
 	"trial/checks/history"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // groups collects the generations, members and owned partitions of consumer groups and share groups.

@@ -11,7 +11,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/explain"
 	"trial/sim/report/recording"
 )

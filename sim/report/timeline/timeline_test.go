@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"trial/checks"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/report/recording"

@@ -16,7 +16,7 @@ import (
 	"sort"
 
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/report/explain"
 	"trial/sim/report/recording"

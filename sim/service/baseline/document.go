@@ -13,9 +13,9 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"trial/internal/textfile"
-	"trial/internal/xslices"
-	"trial/internal/yamlfile"
+	"trial/internal/data/xslices"
+	"trial/internal/file/textfile"
+	"trial/internal/file/yamlfile"
 )
 
 // document is a file of mistakes as its lines. An edit changes as few of them as it can, because an encoder of YAML would move

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"testing"
 
-	"trial/internal/yamlfile"
+	"trial/internal/file/yamlfile"
 	"trial/sim/service"
 )
 

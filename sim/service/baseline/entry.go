@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"trial/engine/kafka/weakness"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux/exits"
 	"trial/sim/service"
 	"trial/sim/service/identity"

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service"
 	"trial/sim/service/identity"
 	"trial/sim/service/known"

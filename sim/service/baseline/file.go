@@ -7,11 +7,11 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/atomicfile"
-	"trial/internal/input"
-	"trial/internal/textfile"
-	"trial/internal/xslices"
-	"trial/internal/yamlfile"
+	"trial/internal/data/xslices"
+	"trial/internal/file/atomicfile"
+	"trial/internal/file/input"
+	"trial/internal/file/textfile"
+	"trial/internal/file/yamlfile"
 	"trial/sim/service"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service"
 	"trial/sim/service/identity"
 	"trial/sim/service/known"

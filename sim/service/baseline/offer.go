@@ -10,11 +10,11 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"trial/internal/atomicfile"
-	"trial/internal/input"
-	"trial/internal/textfile"
-	"trial/internal/xslices"
-	"trial/internal/yamlfile"
+	"trial/internal/data/xslices"
+	"trial/internal/file/atomicfile"
+	"trial/internal/file/input"
+	"trial/internal/file/textfile"
+	"trial/internal/file/yamlfile"
 	"trial/sim/service"
 )
 

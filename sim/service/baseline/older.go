@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/linux/exits"
 	"trial/sim/report/verdict"
 	"trial/sim/service"

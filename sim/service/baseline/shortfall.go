@@ -1,7 +1,7 @@
 package baseline
 
 import (
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/verdict"
 	"trial/sim/service/identity"
 )

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/service"
 	"trial/sim/service/identity"
 	"trial/sim/service/known"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux"
 	"trial/sim/service/identity"
 	"trial/sim/service/promise"

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux"
 	"trial/sim/service/identity"
 	"trial/sim/service/promise"

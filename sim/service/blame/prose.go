@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // The literals and comments of all supported languages. A quote that its line does not close, as in a Rust lifetime, starts nothing.

@@ -7,7 +7,7 @@ import (
 
 	"trial/checks"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/ledger"
 )
 

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"trial/checks/history"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/service/ledger"
 )
 

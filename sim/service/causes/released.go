@@ -9,7 +9,7 @@ import (
 
 	"trial/checks/history"
 	"trial/checks/wiretap"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/ledger"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"trial/checks/history"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/ledger"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"trial/checks/history"
 	"trial/engine/kafka/view"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 	"trial/sim/service/ledger"
 )
 

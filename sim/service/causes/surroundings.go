@@ -10,7 +10,7 @@ import (
 
 	"trial/checks/wiretap"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/service"
 	"trial/sim/service/ledger"

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 )
 
 // How is the way in which a row differs.

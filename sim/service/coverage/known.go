@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"trial/checks/wiretap"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/causes"
 	"trial/sim/service/identity"
 	"trial/sim/service/known"

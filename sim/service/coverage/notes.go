@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/verdict"
 	"trial/sim/service"
 )

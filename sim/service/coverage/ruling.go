@@ -3,7 +3,7 @@ package coverage
 import (
 	"fmt"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/verdict"
 )
 

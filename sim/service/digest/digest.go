@@ -17,7 +17,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Sum has the checksums of the forms of one thing, with spaces between them. The last form depends least on the computer.

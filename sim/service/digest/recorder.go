@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Project says where a trial is. All paths are absolute.

@@ -4,9 +4,9 @@ import (
 	"path/filepath"
 
 	"trial/checks"
-	"trial/internal/input"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/input"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/service"

@@ -3,7 +3,7 @@ package failure
 import (
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/report/recording"

@@ -4,8 +4,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"trial/internal/atomicfile"
-	"trial/internal/escape"
+	"trial/internal/file/atomicfile"
+	"trial/internal/text/escape"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )

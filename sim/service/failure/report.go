@@ -9,9 +9,9 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/internal/escape"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/escape"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/shrink"

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"trial/checks"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/run"
 	"trial/sim/report"
 	"trial/sim/report/recording"

@@ -14,8 +14,8 @@ import (
 
 	"github.com/twmb/avro"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 )
 
 // avroType is a node of an Avro schema. The library encodes only the leaves, because it would write maps in a random order.

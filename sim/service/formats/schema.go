@@ -20,8 +20,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"trial/internal/textfile"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/textfile"
 )
 
 // Schema encodes records. Several goroutines may use it.

@@ -7,7 +7,7 @@ import (
 	"github.com/expr-lang/expr/ast"
 	"github.com/expr-lang/expr/parser"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Field is a field in the value of an item.

@@ -20,7 +20,7 @@ import (
 	"strings"
 	"sync"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/detruntime"
 	"trial/sim/linux"
 	"trial/sim/service/gobuild"

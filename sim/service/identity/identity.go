@@ -8,7 +8,7 @@ import (
 	"trial/checks/history"
 	"trial/engine/kafka/view"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/ledger"
 )
 

@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/wiretap"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 	"trial/sim/service/known"
 )
 

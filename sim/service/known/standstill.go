@@ -10,7 +10,7 @@ import (
 
 	"trial/checks/history"
 	"trial/checks/wiretap"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // Standstill is a run that waits in vain for work of its services.

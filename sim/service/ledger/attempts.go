@@ -7,7 +7,7 @@ import (
 
 	"trial/checks/history"
 	"trial/checks/wiretap"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Medium is a kind of request.

@@ -10,7 +10,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // A loss in the brokers looks like a bug of the consumer: it skips a record, or reads one twice. So a trace first asks whether the

@@ -8,7 +8,7 @@ import (
 
 	"trial/checks/history"
 	"trial/checks/wiretap"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // ClientEvent is an event in the history of the user's clients, with names in place of numbers; see wiretap.Tap.

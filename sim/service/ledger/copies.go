@@ -6,7 +6,7 @@ import (
 
 	"trial/checks/history"
 	"trial/checks/wiretap"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // The record that a check names need not be the one that caused an effect. A retry or an aborted transaction leaves a copy in the log,

@@ -6,7 +6,7 @@ import (
 
 	"trial/checks/history"
 	"trial/checks/wiretap"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Duplicate is the trace of an input with several effects.

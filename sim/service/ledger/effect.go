@@ -6,7 +6,7 @@ import (
 
 	"trial/checks/history"
 	"trial/checks/wiretap"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Effect is something that a service did to the outside world.

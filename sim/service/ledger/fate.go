@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"trial/checks/wiretap"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Append says where a leader appended a record.

@@ -8,7 +8,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/wiretap"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Ledger is a run at the time of a failure, as one check sees it.

@@ -7,8 +7,8 @@ import (
 
 	"trial/checks/history"
 	"trial/engine/kafka/view"
-	"trial/internal/xkerr"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/xkerr"
 )
 
 // Loss is the trace of an input without its effect. The fields are in the order of the record's way. Each pointer is nil, and each

@@ -10,7 +10,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/wiretap"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service"
 )
 

@@ -12,9 +12,9 @@ import (
 	"trial/checks/history"
 	"trial/checks/wiretap"
 	"trial/client"
-	"trial/internal/intern"
-	"trial/internal/wire"
-	"trial/internal/xslices"
+	"trial/internal/data/intern"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/wire"
 	"trial/sim/cluster/scripted"
 )
 

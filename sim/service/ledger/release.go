@@ -7,7 +7,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/wiretap"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Release is the step after which a record does not come again: a commit, an acknowledgement in a share group, or the response to a

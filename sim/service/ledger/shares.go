@@ -7,7 +7,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/wiretap"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // ShareMove is a change of the state of records in a share group.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"trial/checks/wiretap"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // StatementsWith returns the statements that name an id or have returned it. The command that prints the rows of a promise returns

@@ -1,7 +1,7 @@
 package overview
 
 import (
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report"
 	"trial/sim/service/promise"
 )

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/page"
 	"trial/sim/report"
 	"trial/sim/report/timeline"

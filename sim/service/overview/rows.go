@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/escape"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/escape"
+	"trial/internal/text/phrase"
 	"trial/sim/service"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/page"
 	"trial/sim/report"
 	"trial/sim/service"

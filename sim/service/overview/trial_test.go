@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report"
 	"trial/sim/service"
 	"trial/sim/service/coverage"

@@ -10,7 +10,7 @@ import (
 
 	"trial/engine/kafka/control/configs"
 	"trial/host/serve"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Cluster is the Kafka cluster of a project.

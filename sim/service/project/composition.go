@@ -18,9 +18,9 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
 	"trial/host/serve"
-	"trial/internal/textfile"
-	"trial/internal/xslices"
-	"trial/internal/yamlfile"
+	"trial/internal/data/xslices"
+	"trial/internal/file/textfile"
+	"trial/internal/file/yamlfile"
 	"trial/sim/cluster/plan"
 	"trial/sim/strimzi"
 )

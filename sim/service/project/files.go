@@ -14,7 +14,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/dotenv"
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 )
 
 // compose-go reads the files that a project names without any limit. So this file reads or checks them first.

@@ -20,7 +20,7 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Project is a Compose project without its disabled profiles.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"trial/host/serve"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Role says what becomes of a service.

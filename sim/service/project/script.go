@@ -19,8 +19,8 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 
 	"trial/host/serve"
-	"trial/internal/textfile"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/textfile"
 )
 
 // Scripts that create topics have loops, arrays and functions. So an interpreter of the shell follows them. It starts no program:

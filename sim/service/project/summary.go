@@ -10,7 +10,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"trial/host/serve"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Line is a line of a summary.

@@ -12,7 +12,7 @@ import (
 	"mvdan.cc/sh/v3/interp"
 
 	"trial/host/serve"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // waiting are the programs with which scripts wait for a broker, or for ever.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"trial/host/kafkaenv"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // User is a user of the brokers, with its password for PLAIN or for SCRAM.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 )
 
 // A partition looks stuck if a finished record has waited longer for its commit than any record did without faults. That is cheap to

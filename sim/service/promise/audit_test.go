@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // oneStop is Disturbances with at most a graceful shutdown of app-1, and a fault that hinders all machines.

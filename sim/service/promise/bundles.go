@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // One output, row, call or line can be an effect of several records. It then is one Effect for each id, with the same position.

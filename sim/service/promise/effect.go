@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"trial/client"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
 	"trial/sim/service/ledger"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"trial/checks/wiretap"
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/service/causes"
 	"trial/sim/service/identity"
 	"trial/sim/service/ledger"

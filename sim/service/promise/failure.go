@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/explain"
 	"trial/sim/service/causes"
 	"trial/sim/service/identity"

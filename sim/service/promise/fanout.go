@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/ledger"
 )
 

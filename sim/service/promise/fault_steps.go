@@ -6,8 +6,8 @@ import (
 
 	"trial/checks"
 	"trial/faults"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/run"
 	"trial/sim/report/recording"
 )

@@ -8,7 +8,7 @@ import (
 	"trial/checks/wiretap"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/ledger"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/service/causes"
 )
 

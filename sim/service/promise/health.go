@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"trial/checks/wiretap"
-	"trial/internal/wire"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/wire"
 	"trial/sim/service/causes"
 )
 

@@ -1,7 +1,7 @@
 package promise
 
 import (
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service"
 	"trial/sim/service/identity"
 )

@@ -10,8 +10,8 @@ import (
 
 	"trial/checks/history"
 	"trial/checks/wiretap"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/service/causes"
 	"trial/sim/service/identity"
 	"trial/sim/service/ledger"

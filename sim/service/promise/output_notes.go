@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/service/ledger"
 )
 

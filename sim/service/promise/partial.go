@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // A record with several outputs is done when it has the last one. So a check sets the earlier ones aside, and the comparison, the

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"trial/checks/wiretap"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/service/ledger"
 )
 

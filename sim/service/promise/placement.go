@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"trial/client"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service"
 	"trial/sim/service/ledger"
 )

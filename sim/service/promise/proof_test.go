@@ -12,7 +12,7 @@ import (
 	"trial/checks/wiretap"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/causes"
 	"trial/sim/service/identity"
 	"trial/sim/service/ledger"

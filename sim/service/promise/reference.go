@@ -5,7 +5,7 @@ import (
 	"hash/crc32"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/ledger"
 )
 

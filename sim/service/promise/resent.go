@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"trial/checks/wiretap"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // AllowResent lets a record have one more output for each time that the workload sent it again, if some machines write the output

@@ -7,7 +7,7 @@ import (
 	"trial/faults"
 
 	"trial/engine/kafka/view"
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/service/ledger"
 )
 

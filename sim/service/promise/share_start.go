@@ -7,7 +7,7 @@ import (
 
 	"trial/checks/wiretap"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/service/text"
 )

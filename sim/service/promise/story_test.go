@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/ledger"
 )
 

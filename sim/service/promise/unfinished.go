@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"trial/checks/history"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/ledger"
 )
 

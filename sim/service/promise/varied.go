@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/service/causes"
 	"trial/sim/service/ledger"
 )

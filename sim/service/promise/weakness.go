@@ -8,7 +8,7 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/weakness"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/causes"
 	"trial/sim/service/ledger"
 )

@@ -16,7 +16,7 @@ import (
 	"trial/checks/wiretap"
 	"trial/clock"
 	"trial/engine/kafka/weakness"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/ledger"
 )
 

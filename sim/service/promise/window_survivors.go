@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // ProcessEnd is the end of a process that shares its memory with others.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/net/simnet"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"

@@ -7,7 +7,7 @@ import (
 
 	"trial/checks/wiretap"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 )

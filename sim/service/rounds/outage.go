@@ -7,7 +7,7 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/where"
 	"trial/sim/service"
 	"trial/sim/service/causes"

@@ -8,7 +8,7 @@ import (
 
 	"trial/checks/wiretap"
 	"trial/faults"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 	"trial/net/simnet"
 	"trial/sim/linux/exits"
 	"trial/sim/service"

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service"
 )
 

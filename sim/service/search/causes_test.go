@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 )

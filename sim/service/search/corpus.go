@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 	"strings"
 
-	"trial/internal/atomicfile"
-	"trial/internal/phrase"
-	"trial/internal/textfile"
+	"trial/internal/file/atomicfile"
+	"trial/internal/file/textfile"
+	"trial/internal/text/phrase"
 	"trial/sim/report/verdict"
 	"trial/sim/service"
 )

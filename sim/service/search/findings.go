@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
 )

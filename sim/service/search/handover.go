@@ -1,7 +1,7 @@
 package search
 
 import (
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service"
 )
 

@@ -3,7 +3,7 @@ package search
 import (
 	"testing"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/verdict"
 	"trial/sim/service/baseline"
 )

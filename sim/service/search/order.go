@@ -6,7 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // each runs attempts side by side until one ends the search, and calls add in their order. It returns how many of the first ones

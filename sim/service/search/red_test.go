@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/baseline"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/baseline"

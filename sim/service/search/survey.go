@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/baseline"
 )
 

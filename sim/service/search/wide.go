@@ -7,7 +7,7 @@ import (
 
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/known"

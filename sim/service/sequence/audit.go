@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux/exits"
 	"trial/sim/report/verdict"
 	"trial/sim/service/promise"

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // MayRunAlone returns the services whose second replica is Trial's own, and gets neither requests of the load nor given faults.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"trial/internal/secret"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/secret"
 	"trial/sim/kafkadist"
 	"trial/sim/service/oci"
 	"trial/sim/service/project"

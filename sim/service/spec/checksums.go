@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/secret"
+	"trial/internal/text/secret"
 )
 
 // NotRecorded stands in a record for what may be a secret, because a checksum confirms a guess.

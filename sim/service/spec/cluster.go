@@ -3,7 +3,7 @@ package spec
 import (
 	"strings"
 
-	"trial/internal/input"
+	"trial/internal/file/input"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 	"trial/sim/service/rounds"

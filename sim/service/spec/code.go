@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux"
 )
 

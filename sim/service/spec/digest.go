@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/secret"
-	"trial/internal/textfile"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/textfile"
+	"trial/internal/text/secret"
 	"trial/sim/kafkadist"
 	"trial/sim/linux/supervisor"
 	"trial/sim/service/digest"

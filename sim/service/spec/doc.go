@@ -32,7 +32,7 @@
 // A variable is a secret if its name contains PASSWORD, SECRET, TOKEN, CREDENTIAL or JAAS, or ends in a word such as
 // KEY, PASS or AUTH, unless it names a file or setting, as TOKEN_URL does. Secrets are also found in quotes, in URLs,
 // alone in Base64, and in commands. A short number, a common word, and the name of a service, topic or program are
-// hidden only beside the name of their variable or option; see internal/secret. A stored replay command includes the
+// hidden only beside the name of their variable or option; see internal/text/secret. A stored replay command includes the
 // value of -e only if it is a word, number, path or address; otherwise it has -e NAME.
 //
 // Users in a Compose file come from a broker's JAAS settings, Bitnami's variables, and calls to kafka-configs or

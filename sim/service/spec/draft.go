@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service"
 	"trial/sim/service/project"
 )

@@ -9,7 +9,7 @@ import (
 
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/where"
 	"trial/sim/service"
 	"trial/sim/service/promise"

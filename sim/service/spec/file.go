@@ -8,9 +8,9 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"trial/internal/input"
-	"trial/internal/textfile"
-	"trial/internal/yamlfile"
+	"trial/internal/file/input"
+	"trial/internal/file/textfile"
+	"trial/internal/file/yamlfile"
 	"trial/sim/service/promise"
 )
 

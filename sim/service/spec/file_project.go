@@ -10,7 +10,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 	"go.yaml.in/yaml/v3"
 
-	"trial/internal/input"
+	"trial/internal/file/input"
 	"trial/sim/service/project"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"trial/internal/input"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/input"
+	"trial/internal/text/phrase"
 )
 
 // Flags are the values of a command line that describe a trial. They complete the spec of a command, and change that of a file. A

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // changed returns in words what flags make of a file.

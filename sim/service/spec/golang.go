@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux/supervisor"
 	"trial/sim/service/gobuild"
 	"trial/sim/service/gocode"

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/kafkadist"
 	"trial/sim/linux"
 	"trial/sim/linux/supervisor"

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/input"
-	"trial/internal/textfile"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/input"
+	"trial/internal/file/textfile"
 	"trial/sim/service/formats"
 	"trial/sim/service/promise"
 )

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/linux"
 	"trial/sim/linux/supervisor"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // The rates of loads that start a program for each unit: a command, or the client of a database.

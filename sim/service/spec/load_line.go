@@ -11,8 +11,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 )
 
 // A line of a load file is either the value of a record, or an object that describes the whole record.

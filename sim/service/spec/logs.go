@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service"
 )
 

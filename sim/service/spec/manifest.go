@@ -8,10 +8,10 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"trial/internal/kubeyaml"
-	"trial/internal/phrase"
-	"trial/internal/textfile"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/kubeyaml"
+	"trial/internal/file/textfile"
+	"trial/internal/text/phrase"
 )
 
 const (

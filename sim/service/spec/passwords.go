@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/secret"
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
+	"trial/internal/text/secret"
 	"trial/sim/linux"
 )
 

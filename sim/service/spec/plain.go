@@ -3,7 +3,7 @@ package spec
 import (
 	"cmp"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/promise"
 )
 

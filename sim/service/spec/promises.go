@@ -10,8 +10,8 @@ import (
 	"time"
 	"unicode"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/service"
 	"trial/sim/service/compare"
 	"trial/sim/service/formula"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/formula"
 	"trial/sim/service/promise"
 )

@@ -8,9 +8,9 @@ import (
 
 	"trial/faults"
 	"trial/faults/catalog"
-	"trial/internal/input"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/input"
+	"trial/internal/text/phrase"
 	"trial/sim/linux"
 	"trial/sim/service"
 	"trial/sim/service/promise"

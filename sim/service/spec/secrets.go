@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/secret"
+	"trial/internal/text/secret"
 )
 
 // Hide returns a text without secrets.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/linux"
 	"trial/sim/linux/supervisor"

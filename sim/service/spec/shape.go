@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"trial/faults"
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/service"
 )
 

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/input"
-	"trial/internal/phrase"
-	"trial/internal/secret"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/input"
+	"trial/internal/text/phrase"
+	"trial/internal/text/secret"
 	"trial/sim/cluster/plan"
 	"trial/sim/linux"
 	"trial/sim/report/verdict"
@@ -27,7 +27,7 @@ type Spec struct {
 	Brokers  int
 	Release  string            // see cluster.Plan.Kafka
 	Configs  map[string]string // of the brokers
-	Users    []linux.User    // of the brokers
+	Users    []linux.User      // of the brokers
 	Topics   []Topic
 	Groups   []Group
 	Services []*Service

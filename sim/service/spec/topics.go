@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/phrase"
-	"trial/internal/wire"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/wire"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/plan"
 )
 

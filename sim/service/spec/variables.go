@@ -14,8 +14,8 @@ import (
 	"github.com/compose-spec/compose-go/v2/dotenv"
 	interpolation "github.com/compose-spec/compose-go/v2/template"
 
-	"trial/internal/input"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/input"
 	"trial/sim/service/project"
 )
 

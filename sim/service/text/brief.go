@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/causes"
 	"trial/sim/service/ledger"
 )

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/plan"
 	"trial/sim/report/recording"
 	"trial/sim/service"

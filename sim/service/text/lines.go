@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/service/causes"
 	"trial/sim/service/ledger"
 )

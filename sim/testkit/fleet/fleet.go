@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/internal/cli"
-	"trial/internal/freeport"
+	"trial/internal/machine/freeport"
 	"trial/sim/testkit/trytest"
 )
 

@@ -20,8 +20,8 @@ import (
 	"sync"
 	"testing"
 
-	"trial/internal/escape"
-	"trial/internal/testcache"
+	"trial/internal/machine/testcache"
+	"trial/internal/text/escape"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/sim/internal/gotest"
 	"trial/sim/trialrun"
 	"trial/sim/trialtest"

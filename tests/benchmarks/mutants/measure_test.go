@@ -11,9 +11,9 @@ import (
 	"sync"
 	"testing"
 
-	"trial/internal/lessgc"
+	"trial/internal/data/xslices"
+	"trial/internal/machine/lessgc"
 	"trial/internal/mutant"
-	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 	"trial/tests/internal/mutanthunt"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/baseline"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/suite"

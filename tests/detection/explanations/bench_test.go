@@ -10,7 +10,7 @@ import (
 	"sync"
 	"testing"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/tests/internal/suite"
 	"trial/tests/internal/usertest"
 )

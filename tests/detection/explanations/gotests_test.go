@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/escape"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/escape"
 	"trial/sim/detruntime"
 	"trial/sim/service/identity"
 	"trial/sim/service/overview"

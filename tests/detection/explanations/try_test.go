@@ -6,7 +6,7 @@ import (
 	"path"
 	"testing"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/tests/internal/example"
 	"trial/tests/internal/suite"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/overview"
 	"trial/sim/simtest"
 	"trial/tests/internal/detect"

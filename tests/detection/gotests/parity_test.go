@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/suite"
 	"trial/tests/internal/usertest"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/overview"
 	"trial/sim/simtest"
 	"trial/tests/internal/detect"

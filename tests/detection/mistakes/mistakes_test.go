@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/suite"
 	"trial/tools/evidence"

@@ -13,9 +13,9 @@ import (
 	"os"
 	"testing"
 
-	"trial/internal/lessgc"
+	"trial/internal/data/xslices"
+	"trial/internal/machine/lessgc"
 	"trial/internal/mutant"
-	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/tests/internal/detect"
 	"trial/tools/storedplans"

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"trial/internal/data/xslices"
 	"trial/internal/mutant"
-	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"

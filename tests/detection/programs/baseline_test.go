@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/example"
 	"trial/tests/internal/suite"

@@ -13,7 +13,7 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/example"
 	"trial/tools/evidence"

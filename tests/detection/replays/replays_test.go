@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/escape"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/escape"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/example"
 	"trial/tests/internal/suite"

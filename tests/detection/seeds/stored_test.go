@@ -3,8 +3,8 @@ package seeds
 import (
 	"testing"
 
-	"trial/internal/lessgc"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/machine/lessgc"
 	"trial/sim/cluster/run"
 	"trial/tests/internal/detect"
 	"trial/tools/storedplans"

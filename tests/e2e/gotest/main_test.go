@@ -8,7 +8,7 @@ import (
 	"os"
 	"testing"
 
-	"trial/internal/lessgc"
+	"trial/internal/machine/lessgc"
 	"trial/tests/internal/usertest"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/sim/service/baseline"
 	"trial/sim/service/coverage"
 	"trial/sim/service/overview"

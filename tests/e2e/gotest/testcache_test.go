@@ -28,7 +28,7 @@ func TestIt(*testing.T)     { at("test") }
 
 func TestGoTestRunsTheTestAgain(t *testing.T) {
 	dir := t.TempDir()
-	source, err := os.ReadFile(suite.Path("internal/testcache/testcache.go"))
+	source, err := os.ReadFile(suite.Path("internal/machine/testcache/testcache.go"))
 	for name, text := range map[string]string{"go.mod": "module shop\ngo 1.27\n", "a.go": string(source), "a_test.go": testOfUser} {
 		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o444))
 	}

@@ -11,7 +11,7 @@ import (
 
 	"trial/client"
 	"trial/engine/kafka/weakness"
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/sim/service/promise"
 	"trial/sim/simtest"
 	"trial/sim/simtest/gen"

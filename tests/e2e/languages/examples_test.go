@@ -5,7 +5,7 @@ package languages
 import (
 	"testing"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/tests/internal/example"
 )
 

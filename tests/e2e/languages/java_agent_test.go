@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux"
 	"trial/sim/linux/supervisor"
 	"trial/tests/internal/example"

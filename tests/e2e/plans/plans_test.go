@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/lessgc"
-	"trial/internal/testcache"
+	"trial/internal/machine/lessgc"
+	"trial/internal/machine/testcache"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/tests/internal/planrun"

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/tools/go/packages"
 
-	"trial/internal/testcache"
+	"trial/internal/machine/testcache"
 	"trial/tests/internal/suite"
 	"trial/tools/tidy"
 )
@@ -63,11 +63,11 @@ func TestNoInternalTypeIsShownOutside(t *testing.T) {
 func TestShownInternalTypesAreNoticed(t *testing.T) {
 	dir := t.TempDir()
 	for path, text := range map[string]string{
-		"go.mod":               "module trial\n\ngo 1.27\n",
-		"internal/secret/s.go": "package secret\n\ntype Key struct{}\n\ntype Name = string\n",
+		"go.mod":                    "module trial\n\ngo 1.27\n",
+		"internal/text/secret/s.go": "package secret\n\ntype Key struct{}\n\ntype Name = string\n",
 		"shop/shop.go": `package shop
 
-import "trial/internal/secret"
+import "trial/internal/text/secret"
 
 type Door struct {
 	Locks []secret.Key
@@ -103,7 +103,7 @@ func Count() int { return len([]secret.Key{}) }
 	all := strings.Join(bad, "\n")
 	want := []string{"shop.Door.Locks", "shop.Door.Open", "shop.Seller.Sell", "shop.Box"}
 	for _, w := range want {
-		if !strings.Contains(all, "shop/shop.go:") || !strings.Contains(all, ": "+w+" shows the internal type trial/internal/secret.Key") {
+		if !strings.Contains(all, "shop/shop.go:") || !strings.Contains(all, ": "+w+" shows the internal type trial/internal/text/secret.Key") {
 			t.Errorf("nobody said %q", w)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"os"
 	"testing"
 
-	"trial/internal/lessgc"
+	"trial/internal/machine/lessgc"
 	"trial/sim/strimzi"
 	"trial/tests/internal/suite"
 )

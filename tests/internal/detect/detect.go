@@ -20,7 +20,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"trial/internal/atomicfile"
+	"trial/internal/file/atomicfile"
 	"trial/tests/internal/suite"
 	"trial/tools/evidence"
 )

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"testing"
 
-	"trial/internal/testcache"
+	"trial/internal/machine/testcache"
 	"trial/sim/kafkadist"
 	"trial/tests/internal/suite"
 	"trial/tools/evidence"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/sim/testkit/trytest"
 	"trial/tests/internal/suite"
 )

@@ -10,8 +10,8 @@ import (
 
 	"trial/checks"
 	"trial/clock"
+	"trial/internal/data/xslices"
 	"trial/internal/mutant"
-	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testcache"
+	"trial/internal/machine/testcache"
 	"trial/seeds/expect"
 	"trial/sim/brokers"
 	"trial/sim/cluster/plan"

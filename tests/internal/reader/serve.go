@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/freeport"
+	"trial/internal/machine/freeport"
 	"trial/sim/testkit/fleet"
 	"trial/sim/testkit/trytest"
 	"trial/tests/internal/suite"

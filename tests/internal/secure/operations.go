@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 	"trial/sim/testkit/servetest"
 )
 

@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/client/requests"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // logOf has the two partitions of topic a.

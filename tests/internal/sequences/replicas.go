@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/control/image"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // peer plays another broker. It registers, fetches from the node, and changes the ISR of the partitions that it leads. It

@@ -11,7 +11,7 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"trial/internal/testcache"
+	"trial/internal/machine/testcache"
 )
 
 // Simrun returns the path of the command. TRIAL_SIMRUN names another one, as it does for users.

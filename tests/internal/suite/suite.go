@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/testcache"
+	"trial/internal/machine/testcache"
 )
 
 // Path returns the absolute path of a file of the project, such as Path("examples/programs").

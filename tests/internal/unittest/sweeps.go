@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testcache"
+	"trial/internal/machine/testcache"
 	"trial/tests/internal/suite"
 )
 

@@ -6,7 +6,7 @@ import (
 	"runtime"
 	"testing"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/sim/service/coverage"
 	"trial/tests/internal/suite"
 )

@@ -19,7 +19,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/tests/internal/suite"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/escape"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/escape"
 	"trial/sim/service/baseline"
 	"trial/sim/service/overview"
 	"trial/sim/service/promise"

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testcache"
+	"trial/internal/machine/testcache"
 	"trial/tests/internal/suite"
 )
 

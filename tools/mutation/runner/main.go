@@ -11,7 +11,7 @@ package main
 import (
 	"cmp"
 
-	"trial/internal/lessgc"
+	"trial/internal/machine/lessgc"
 	"trial/sim/brokers/oracle"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/verdict"
 	"trial/sim/service/spec"
 	"trial/try/internal/ruling"

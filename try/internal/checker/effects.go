@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/service/causes"
 	"trial/sim/service/coverage"
 	"trial/sim/service/promise"

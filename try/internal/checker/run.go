@@ -3,7 +3,7 @@ package checker
 import (
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/coverage"
 	"trial/sim/service/promise"
 	"trial/sim/service/sequence"

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/report/verdict"
 	"trial/sim/service/compare"
 	"trial/sim/service/coverage"

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/report/verdict"
 	"trial/sim/service/compare"
 	"trial/sim/service/coverage"

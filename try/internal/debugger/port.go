@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"net"
 
-	"trial/internal/input"
+	"trial/internal/file/input"
 )
 
 // UsualPort stands for the port that IDEs expect for the runtime, or for a free one if that is taken.

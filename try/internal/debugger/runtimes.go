@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"strings"
 
-	"trial/internal/input"
+	"trial/internal/file/input"
 	"trial/sim/linux"
 	"trial/sim/linux/supervisor"
 )

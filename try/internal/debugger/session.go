@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/input"
+	"trial/internal/file/input"
 	"trial/sim/linux"
 	"trial/sim/linux/supervisor"
 	"trial/sim/service/promise"

@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
 	"trial/try/internal/ruling"

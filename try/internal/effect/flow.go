@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux"
 	"trial/sim/service/ledger"
 	"trial/sim/service/promise"

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 	"trial/sim/service/sequence"

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/service/ledger"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"

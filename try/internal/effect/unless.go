@@ -1,7 +1,7 @@
 package effect
 
 import (
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/promise"
 	"trial/try/internal/checker"
 	"trial/try/internal/load"

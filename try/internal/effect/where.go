@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/verdict"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service"
 	"trial/sim/service/rounds"
 	"trial/sim/service/spec"

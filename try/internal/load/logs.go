@@ -3,8 +3,8 @@ package load
 import (
 	"time"
 
-	"trial/internal/record"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/record"
 	"trial/sim/cluster/scripted"
 	"trial/sim/service/rounds"
 	"trial/sim/service/spec"

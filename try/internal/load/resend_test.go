@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/verdict"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"

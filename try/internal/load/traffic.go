@@ -11,8 +11,8 @@ import (
 
 	"trial/client"
 	"trial/clock"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/scripted"
 	"trial/sim/report/verdict"
 	"trial/sim/service"

@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"trial/internal/secret"
+	"trial/internal/text/secret"
 	"trial/sim/linux"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/escape"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/escape"
 	"trial/sim/linux"
 	"trial/sim/linux/supervisor"
 	"trial/sim/service/promise"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/report/explain"
 	"trial/sim/report/why"

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/input"
-	"trial/internal/linsearch"
-	"trial/internal/xslices"
+	"trial/internal/data/linsearch"
+	"trial/internal/data/xslices"
+	"trial/internal/file/input"
 	"trial/sim/linux"
 	"trial/sim/report/verdict"
 	"trial/sim/service/coverage"

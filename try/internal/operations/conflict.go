@@ -10,9 +10,9 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/linsearch"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/linsearch"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/linear"
 	"trial/sim/report/timeline"
 	"trial/sim/service/identity"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux"
 	"trial/sim/service/promise"
 )

@@ -18,8 +18,7 @@ import (
 	"github.com/gofrs/flock"
 
 	"trial/clock"
-	"trial/internal/escape"
-	"trial/internal/outdir"
+	"trial/internal/text/escape"
 	"trial/sim/linux"
 	"trial/sim/page"
 	"trial/sim/report/timeline"
@@ -27,6 +26,7 @@ import (
 	"trial/sim/service/overview"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
+	"trial/try/internal/outdir"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )

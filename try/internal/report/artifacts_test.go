@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 func touch(t *testing.T, at time.Time, dir string, names ...string) {

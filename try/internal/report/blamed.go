@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/baseline"
 	"trial/sim/service/blame"
 	"trial/sim/service/identity"

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/escape"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/escape"
+	"trial/internal/text/phrase"
 	"trial/sim/linux"
 	"trial/sim/report/verdict"
 	"trial/sim/service/spec"

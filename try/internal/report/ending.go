@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/linux"
 	"trial/sim/linux/supervisor"
 	"trial/sim/service/promise"

@@ -6,7 +6,7 @@ import (
 	"os"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux"
 	"trial/sim/linux/exits"
 	"trial/sim/report/timeline"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"trial/internal/cli"
-	"trial/internal/escape"
+	"trial/internal/text/escape"
 	"trial/sim/service"
 )
 

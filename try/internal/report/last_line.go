@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/report"
 	"trial/sim/service"
 	"trial/sim/service/spec"

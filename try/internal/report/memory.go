@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/report"
 	"trial/sim/service"
 	"trial/sim/service/baseline"

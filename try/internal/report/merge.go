@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/xslices"
-	"trial/internal/yamlfile"
+	"trial/internal/data/xslices"
+	"trial/internal/file/yamlfile"
 	"trial/sim/linux"
 	"trial/sim/linux/exits"
 	"trial/sim/report"

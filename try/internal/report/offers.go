@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/escape"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/escape"
 	"trial/sim/linux/exits"
 	"trial/sim/report/verdict"
 	"trial/sim/service"

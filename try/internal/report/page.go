@@ -8,13 +8,13 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/outdir"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/timeline"
 	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/overview"
 	"trial/sim/service/search"
+	"trial/try/internal/outdir"
 )
 
 // WritePage writes the page of a report that has its final verdict, beside the other files. A test always has a folder for it.

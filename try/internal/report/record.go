@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/textfile"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/textfile"
 	"trial/sim/linux/supervisor"
 	"trial/sim/report/verdict"
 	"trial/sim/service/digest"

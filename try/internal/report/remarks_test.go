@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux"
 	"trial/sim/linux/exits"
 	"trial/sim/report"

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/input"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/input"
+	"trial/internal/text/phrase"
 	clusterrun "trial/sim/cluster/run"
 	"trial/sim/linux"
 	"trial/sim/linux/exits"

@@ -13,9 +13,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"trial/internal/escape"
-	"trial/internal/input"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/input"
+	"trial/internal/text/escape"
 	"trial/sim/linux"
 	"trial/sim/linux/supervisor"
 	"trial/sim/report/verdict"

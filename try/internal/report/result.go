@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"trial/internal/cli"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/report"
 	"trial/sim/service/baseline"
 )

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/service/compare"
 	"trial/sim/service/coverage"
 	"trial/sim/service/spec"

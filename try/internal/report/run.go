@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/coverage"

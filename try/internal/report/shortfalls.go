@@ -1,7 +1,7 @@
 package report
 
 import (
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/coverage"

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux/exits"
 	"trial/sim/report/verdict"
 	"trial/sim/service/baseline"

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/compare"
 	"trial/sim/service/spec"
 	"trial/try/internal/load"

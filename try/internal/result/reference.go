@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/compare"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"trial/checks/wiretap"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/verdict"
 	"trial/sim/service/compare"
 	"trial/sim/service/ledger"

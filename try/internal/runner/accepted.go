@@ -3,7 +3,7 @@ package runner
 import (
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
 	"trial/sim/service/coverage"

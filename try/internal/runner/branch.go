@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux/supervisor"
 )
 

@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"trial/internal/atomicfile"
+	"trial/internal/file/atomicfile"
 	"trial/sim/kafkadist"
 	"trial/sim/linux/supervisor"
 	"trial/sim/service/search"

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/search"

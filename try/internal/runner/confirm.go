@@ -3,7 +3,7 @@ package runner
 import (
 	"context"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service"
 	"trial/sim/service/rounds"
 	"trial/sim/service/search"

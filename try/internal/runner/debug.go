@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/input"
-	"trial/internal/phrase"
+	"trial/internal/file/input"
+	"trial/internal/text/phrase"
 	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/promise"

@@ -8,7 +8,7 @@ import (
 	"runtime"
 	"slices"
 
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/digest"

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/verdict"
 	"trial/sim/service/baseline"
 	"trial/sim/service/promise"

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/phrase"
-	"trial/internal/wire"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/wire"
+	"trial/internal/text/phrase"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"

@@ -6,7 +6,7 @@ import (
 	"trial/checks/wiretap"
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/linux"
 	"trial/sim/service"

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/input"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/input"
 	clusterrun "trial/sim/cluster/run"
 	"trial/sim/report/explain"
 	"trial/sim/report/why"

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"trial/faults"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	clusterrun "trial/sim/cluster/run"
 	"trial/sim/linux"
 	"trial/sim/service"

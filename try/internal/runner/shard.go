@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
 	"trial/sim/service/digest"

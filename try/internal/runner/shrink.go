@@ -3,7 +3,7 @@ package runner
 import (
 	"context"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/verdict"
 	"trial/sim/service/search"
 	"trial/try/internal/report"

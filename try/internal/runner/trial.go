@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 	"trial/sim/linux"
 	"trial/sim/linux/supervisor"
 	"trial/sim/report/verdict"

@@ -3,7 +3,7 @@ package runner
 import (
 	"testing"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/service/coverage"
 	"trial/sim/service/promise"
 	"trial/try/internal/report"

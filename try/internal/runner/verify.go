@@ -6,7 +6,7 @@ import (
 	"hash/crc32"
 	"strings"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux/supervisor"
 	"trial/sim/service/promise"
 )

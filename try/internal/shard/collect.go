@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/try/internal/report"

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/atomicfile"
+	"trial/internal/file/atomicfile"
 	"trial/sim/service"
 	"trial/try/internal/report"
 )

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"trial/internal/traceback"
+	"trial/internal/text/traceback"
 )
 
 var (

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/linux"
 	"trial/sim/linux/supervisor"
 	"trial/sim/report/verdict"

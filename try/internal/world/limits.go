@@ -4,7 +4,7 @@ import (
 	"iter"
 	"slices"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux"
 	"trial/sim/report/verdict"
 	"trial/sim/service/spec"

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux"
 	"trial/sim/linux/exits"
 	"trial/sim/service"

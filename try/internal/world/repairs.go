@@ -3,7 +3,7 @@ package world
 import (
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/linux"
 	"trial/sim/linux/exits"
 	"trial/sim/service/rounds"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Route is a request of the load as the user wrote it, with the machine that gets it. A load command has no machine.

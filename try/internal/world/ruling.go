@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"trial/internal/input"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/input"
 	"trial/sim/linux"
 	"trial/sim/report/verdict"
 	"trial/sim/service/blame"

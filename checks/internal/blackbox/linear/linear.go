@@ -24,7 +24,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
-	"trial/internal/table"
+	"trial/internal/data/table"
 )
 
 // inf is stored as the completion of an operation whose completion does not limit the order.

@@ -9,8 +9,8 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"trial/checks"
-	"trial/internal/linsearch"
-	"trial/internal/table"
+	"trial/internal/data/linsearch"
+	"trial/internal/data/table"
 )
 
 // Options limit the porcupine check.

@@ -21,7 +21,7 @@ import (
 	"trial/checks/internal/blackbox/removal"
 	"trial/checks/internal/marks"
 	"trial/clock"
-	"trial/internal/table"
+	"trial/internal/data/table"
 )
 
 // Result is the result of Check.

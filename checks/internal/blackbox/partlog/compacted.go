@@ -6,7 +6,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/table"
+	"trial/internal/data/table"
 )
 
 // keyed stores the position of a send under its key, if the topic is compacted.

@@ -7,7 +7,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/internal/marks"
-	"trial/internal/table"
+	"trial/internal/data/table"
 )
 
 func (c *checker) onDumped(e *history.Event) {

@@ -24,7 +24,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/table"
+	"trial/internal/data/table"
 )
 
 // Account computes allowed deletions from a history. It reads new events only when it is queried, so it

@@ -38,7 +38,7 @@ import (
 	"trial/checks/internal/blackbox/partlog"
 	"trial/checks/internal/marks"
 	"trial/clock"
-	"trial/internal/table"
+	"trial/internal/data/table"
 )
 
 const never = int64(-1)

@@ -5,7 +5,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/internal/marks"
 	"trial/clock"
-	"trial/internal/table"
+	"trial/internal/data/table"
 )
 
 // part is the state of one partition.

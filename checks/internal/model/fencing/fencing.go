@@ -32,7 +32,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // answers is a set of the codes in answerCodes.

@@ -9,7 +9,7 @@ import (
 	"trial/checks/bytes"
 	"trial/checks/internal/model/membership"
 	"trial/checks/internal/model/traffic"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 const memberAnswers = accepted | unknownMember | fencedInstance | unreleasedInstance | illegalGeneration | staleMember | fencedMember | rebalancing | unknownGroup

@@ -11,8 +11,8 @@ import (
 	"trial/checks/internal/model/traffic"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
-	"trial/internal/wire"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/wire"
 )
 
 type partition struct {

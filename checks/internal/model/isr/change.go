@@ -10,7 +10,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/view"
 	"trial/engine/timers"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // change is a proposed ISR whose result the leader does not know.

@@ -8,7 +8,7 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // leader is one broker as the leader of a partition in one leader epoch.

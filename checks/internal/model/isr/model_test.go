@@ -10,8 +10,8 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/wire"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/wire"
 )
 
 // script plays the facts of n1, which leads a partition with the replicas 1, 2 and 3 from offset 5 on. Each broker has

@@ -6,7 +6,7 @@ import (
 	"trial/checks/bytes"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // onLog applies the records of a coordinator. A member is removed if its group lacks it after a batch, because the

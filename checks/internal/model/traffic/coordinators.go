@@ -8,7 +8,7 @@ import (
 	"trial/checks/bytes"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/javahash"
+	"trial/internal/kafka/javahash"
 )
 
 // Coordinator is one node as the leader of one partition of an internal topic, in one leader epoch.

@@ -13,7 +13,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/engine/kafka/weakness"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Elections decides the losses of an engine that reports no facts of its own. As W2 does for Trial's engine, it decides

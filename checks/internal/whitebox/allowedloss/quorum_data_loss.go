@@ -9,7 +9,7 @@ import (
 	"trial/checks/bytes"
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // QuorumDataLoss describes committed metadata that the quorum may have lost (case M). A majority of the

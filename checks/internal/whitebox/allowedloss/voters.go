@@ -5,7 +5,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/bytes"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // voters returns the voters of the metadata quorum: the last voter set in the newest metadata log on

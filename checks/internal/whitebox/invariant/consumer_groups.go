@@ -7,7 +7,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/bytes"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // consumerGroup is the state of a consumer, share or streams group that results from its records.

@@ -8,7 +8,7 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
-	encode "trial/internal/record"
+	encode "trial/internal/kafka/record"
 )
 
 // topicA is the id of topic a, whose partitions the group in these tests reads.

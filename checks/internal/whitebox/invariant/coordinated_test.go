@@ -10,7 +10,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	encode "trial/internal/record"
+	encode "trial/internal/kafka/record"
 )
 
 // Partitions that only n1 has, including those of the coordinators.

@@ -8,7 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	encode "trial/internal/record"
+	encode "trial/internal/kafka/record"
 )
 
 // commitsFor writes the committed offset 4 of group "g" for a-0 of a topic id; nil is a tombstone.

@@ -7,7 +7,7 @@ import (
 
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // epochView is the leader epoch cache of a replica, as its broker reported it, for a log that

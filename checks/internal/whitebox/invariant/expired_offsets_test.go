@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/view"
-	encode "trial/internal/record"
+	encode "trial/internal/kafka/record"
 )
 
 // commitsAt writes a committed offset of group "g" for a-0 with its times, in milliseconds.

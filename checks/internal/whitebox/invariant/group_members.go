@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // groupState is a group as its coordinator on one node reports it.

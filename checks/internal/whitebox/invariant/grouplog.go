@@ -10,7 +10,7 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
-	"trial/internal/javahash"
+	"trial/internal/kafka/javahash"
 )
 
 // offsetKey identifies the committed offset of a group for a partition.

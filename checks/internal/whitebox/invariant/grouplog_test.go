@@ -7,7 +7,7 @@ import (
 
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
-	encode "trial/internal/record"
+	encode "trial/internal/kafka/record"
 )
 
 // commits writes a committed offset of group "g" for a-0, optionally in a transaction of producer 5.

@@ -11,7 +11,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/view"
 	"trial/engine/kafka/weakness"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // omittedMarker is a marker that a coordinator omitted when it completed a transaction.

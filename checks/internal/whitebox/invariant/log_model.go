@@ -11,8 +11,8 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/engine/kafka/weakness"
-	"trial/internal/prefetch"
-	"trial/internal/table"
+	"trial/internal/data/prefetch"
+	"trial/internal/data/table"
 )
 
 // never is an offset above every real one.

@@ -8,7 +8,7 @@ import (
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
 	"trial/engine/kafka/weakness"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // onAppended checks an appended batch: W1 (a leader epoch and an offset identify one batch), W7

@@ -6,7 +6,7 @@ import (
 	"trial/checks"
 	"trial/engine/kafka/view"
 	"trial/engine/kafka/weakness"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 type uncommittedGeneration struct {

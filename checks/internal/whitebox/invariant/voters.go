@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // voterSet is a batch of the metadata log that sets the voters (KIP-853).

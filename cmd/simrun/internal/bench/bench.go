@@ -25,7 +25,7 @@ import (
 
 	"trial/host/clients"
 	"trial/internal/cli"
-	"trial/internal/input"
+	"trial/internal/file/input"
 )
 
 // Options describe a benchmark.

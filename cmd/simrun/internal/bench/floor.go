@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"trial/client"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // The floor is the least that replicated writes cost on a machine. Three processes receive record batches, check their CRC,

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/amount"
+	"trial/internal/text/amount"
 )
 
 //go:embed page.html

@@ -14,7 +14,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/host/clients"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // openRaw returns connections for single requests. They cost little, so that nearly all CPU time is left to the brokers.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 )
 
 // format is the version of the JSON. Its field names must not change, because users parse them.

@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/host/clients"
-	"trial/internal/freeport"
+	"trial/internal/machine/freeport"
 	"trial/sim/kafkadist"
 )
 

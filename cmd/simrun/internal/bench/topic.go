@@ -17,7 +17,7 @@ import (
 	"trial/client"
 	"trial/client/ask"
 	"trial/host/clients"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // createTopic creates the topic, and waits until it can take records. Apache Kafka reports a topic before its logs exist, so

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 )
 
 // Figure writes a number with three significant digits, or all before the point. It is "" for 0, which is not known.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"trial/client"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // Workload is one row of the benchmark.

@@ -12,8 +12,8 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/engine/kafka/weakness"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/report"
 )
 

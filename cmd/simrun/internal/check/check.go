@@ -29,7 +29,7 @@ import (
 	"trial/clock"
 	"trial/host/clients"
 	"trial/internal/cli"
-	"trial/internal/input"
+	"trial/internal/file/input"
 )
 
 // Options describe a check.

@@ -20,7 +20,7 @@ import (
 	"trial/engine/kafka"
 	"trial/host/clients"
 	"trial/host/serve"
-	"trial/internal/input"
+	"trial/internal/file/input"
 	"trial/sim/testkit/fleet"
 )
 

@@ -10,8 +10,8 @@ import (
 	"trial/checks"
 	"trial/checks/all"
 	"trial/checks/history"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/report/timeline"
 )
 

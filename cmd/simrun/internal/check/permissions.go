@@ -11,8 +11,8 @@ import (
 
 	"trial/client/ask"
 	"trial/host/clients"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 )
 
 func denied(err error) bool {

@@ -13,7 +13,7 @@ import (
 
 	"trial/client/ask"
 	"trial/host/clients"
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 )
 
 // prepare finds out what the cluster offers and permits, and then creates the topics.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"trial/internal/cli"
-	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
 	"trial/sim/report"
 )
 

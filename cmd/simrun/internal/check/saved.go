@@ -17,8 +17,8 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/atomicfile"
-	"trial/internal/textfile"
+	"trial/internal/file/atomicfile"
+	"trial/internal/file/textfile"
 	"trial/sim/report/timeline"
 )
 

@@ -20,7 +20,7 @@ import (
 	"trial/client/ask"
 	"trial/clock"
 	"trial/host/clients"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // copies is the topic to which the plain group writes. The other topics have the names of their workloads.

@@ -11,7 +11,7 @@ import (
 
 	"trial/clock"
 	"trial/host/clients"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/timeline"
 )
 

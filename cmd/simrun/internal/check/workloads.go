@@ -15,7 +15,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/host/clients"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/report/timeline"
 )
 

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"trial/host/serve"
-	"trial/internal/input"
+	"trial/internal/file/input"
 	"trial/sim/climate"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"trial/host/serve"
-	"trial/internal/input"
+	"trial/internal/file/input"
 )
 
 // Addresses is the JSON with which serve reports that it is ready.

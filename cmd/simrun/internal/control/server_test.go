@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"trial/host/serve"
-	"trial/internal/freeport"
+	"trial/internal/machine/freeport"
 )
 
 // fetchText returns the status and the body of a GET request.

@@ -2,7 +2,7 @@ package explore
 
 import (
 	"trial/checks"
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/cluster/run"
 )
 

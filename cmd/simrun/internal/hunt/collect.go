@@ -15,9 +15,9 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"trial/internal/input"
-	"trial/internal/textfile"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/input"
+	"trial/internal/file/textfile"
 	"trial/sim/cluster/plan"
 	"trial/sim/service/failure"
 )

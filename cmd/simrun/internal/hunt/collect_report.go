@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 
 	"trial/cmd/simrun/internal/planfile"
-	"trial/internal/atomicfile"
-	"trial/internal/input"
+	"trial/internal/file/atomicfile"
+	"trial/internal/file/input"
 	"trial/sim/cluster/plan"
 	"trial/sim/service/promise"
 )

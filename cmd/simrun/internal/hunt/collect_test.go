@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 func TestPartsThatHaveOneMistakeAreMerged(t *testing.T) {

@@ -16,9 +16,9 @@ import (
 
 	"trial/cmd/simrun/internal/explore"
 	"trial/cmd/simrun/internal/planfile"
-	"trial/internal/atomicfile"
-	"trial/internal/input"
-	"trial/internal/textfile"
+	"trial/internal/file/atomicfile"
+	"trial/internal/file/input"
+	"trial/internal/file/textfile"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"trial/internal/parallel"
+	"trial/internal/machine/parallel"
 	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"

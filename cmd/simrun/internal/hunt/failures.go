@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/explore"
-	"trial/internal/parallel"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/machine/parallel"
 	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/parallel"
+	"trial/internal/machine/parallel"
 	"trial/sim/cluster/scenario"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"text/template"
 
-	"trial/internal/input"
+	"trial/internal/file/input"
 )
 
 // seedsOfShard is the distance between the first seeds of two shards. No shard runs as many.

@@ -16,7 +16,7 @@ import (
 	"strings"
 
 	"trial/client/workload"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 	"trial/sim/strimzi"

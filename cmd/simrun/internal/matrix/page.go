@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/report"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"trial/engine/kafka/setup"
 	"trial/host/serve"
-	"trial/internal/textfile"
+	"trial/internal/file/textfile"
 )
 
 // applied lists the users, ACLs and quotas that a start has set, so that the next start can remove those

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"trial/host/serve"
-	"trial/internal/input"
+	"trial/internal/file/input"
 	"trial/sim/cluster/plan"
 	"trial/sim/strimzi"
 )

@@ -14,8 +14,8 @@ import (
 	"software.sslmate.com/src/go-pkcs12"
 
 	"trial/host/clientfile"
-	"trial/internal/atomicfile"
-	"trial/internal/textfile"
+	"trial/internal/file/atomicfile"
+	"trial/internal/file/textfile"
 	"trial/sim/strimzi"
 )
 

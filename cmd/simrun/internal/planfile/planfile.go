@@ -15,8 +15,8 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/input"
-	"trial/internal/textfile"
+	"trial/internal/file/input"
+	"trial/internal/file/textfile"
 	"trial/sim/cluster/plan"
 	"trial/sim/strimzi"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/input"
+	"trial/internal/file/input"
 )
 
 func TestStrimziReadsWhatKubectlWould(t *testing.T) {

@@ -3,7 +3,7 @@ package sizing
 import (
 	"fmt"
 
-	"trial/internal/amount"
+	"trial/internal/text/amount"
 	"trial/sim/report"
 )
 

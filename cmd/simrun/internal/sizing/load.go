@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"math"
 
-	"trial/internal/amount"
+	"trial/internal/text/amount"
 )
 
 // Load is what the cluster has to carry. Rates are in bytes per second, as stored: after compression.

@@ -7,7 +7,7 @@ import (
 
 	"trial/client/workload"
 	"trial/clock"
-	"trial/internal/amount"
+	"trial/internal/text/amount"
 	"trial/sim/cluster/plan"
 )
 

@@ -3,7 +3,7 @@ package image
 import (
 	"fmt"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // EachRecord decodes the metadata records of a batch. value is the encoded record; f may keep

@@ -10,9 +10,9 @@ import (
 
 	"trial/engine"
 	"trial/engine/timers"
-	"trial/internal/record"
-	"trial/internal/wire"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/wire"
+	"trial/internal/kafka/xkerr"
 )
 
 // voterRequest is a request to add or remove a voter, which the leader is processing. The

@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // controlRecord is the content of a control record: either the voters or the level of

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // formatted is the snapshot that Kafka 4.3 writes when it formats a directory for the voters 4

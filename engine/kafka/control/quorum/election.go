@@ -7,7 +7,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // ballot is the election that a prospective or a candidate has in progress. Its voters are

@@ -12,7 +12,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // following is the state of the fetch loop: fetch from the synced end of the log, append, sync,

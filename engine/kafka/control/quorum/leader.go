@@ -10,9 +10,9 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/plog"
-	"trial/internal/record"
-	"trial/internal/wire"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/wire"
+	"trial/internal/kafka/xkerr"
 )
 
 // leadership is the state of a leader, with the progress of the replicas that fetch from it.

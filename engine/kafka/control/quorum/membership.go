@@ -5,7 +5,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/internal/peer"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // voters are the current voters.

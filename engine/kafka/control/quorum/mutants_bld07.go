@@ -3,8 +3,8 @@ package quorum
 import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"trial/internal/kafka/wire"
 	"trial/internal/mutant"
-	"trial/internal/wire"
 )
 
 // bugBLD07 is the mutant BLD-07 (Redpanda issue 17790): the leader changes the voters again before the

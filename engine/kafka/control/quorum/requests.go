@@ -10,8 +10,8 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/ondemand"
 	"trial/engine/timers"
-	"trial/internal/wire"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/wire"
+	"trial/internal/kafka/xkerr"
 )
 
 // Responder takes the response to a request, once, in this event or a later one.

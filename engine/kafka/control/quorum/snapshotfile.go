@@ -7,7 +7,7 @@ import (
 	"path"
 
 	"trial/engine"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // SnapshotFile is a snapshot that is being written, by this node or from the leader's data

@@ -14,7 +14,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/plog/format"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // SnapshotID identifies a metadata snapshot. The snapshot replaces all records below End, and

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // The voters in a snapshot of Kafka's format command are parsed, and encoded again to the same

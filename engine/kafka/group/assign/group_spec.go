@@ -3,7 +3,7 @@ package assign
 import (
 	"iter"
 
-	"trial/internal/javahash"
+	"trial/internal/kafka/javahash"
 )
 
 // groupSpec is the group in the form that Kafka's assignors use (GroupSpecImpl).

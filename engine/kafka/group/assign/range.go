@@ -3,7 +3,7 @@ package assign
 import (
 	"slices"
 
-	"trial/internal/javahash"
+	"trial/internal/kafka/javahash"
 )
 
 // topicQuota is the state of dividing the partitions of one topic (RangeAssignor.TopicMetadata).

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"trial/internal/javahash"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/javahash"
 )
 
 // NameSticky is the name of the assignor of streams groups (group.streams.assignors).

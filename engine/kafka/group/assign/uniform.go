@@ -3,7 +3,7 @@ package assign
 import (
 	"slices"
 
-	"trial/internal/javahash"
+	"trial/internal/kafka/javahash"
 )
 
 // Uniform gives all members the same number of partitions, if their subscriptions allow it, and

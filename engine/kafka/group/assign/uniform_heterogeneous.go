@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"trial/internal/javahash"
+	"trial/internal/kafka/javahash"
 )
 
 // maxIterations is the maximum number of passes over all topics

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"trial/internal/record"
-	"trial/internal/record/codec"
+	"trial/internal/kafka/record"
+	"trial/internal/kafka/record/codec"
 )
 
 // benchBytes is the size of a benchmark log before compression.

@@ -2,7 +2,7 @@ package clean
 
 import (
 	"trial/engine/kafka/plog/format"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // Fill builds the offset map of a cleaning round: for each key in the dirty range, the offset

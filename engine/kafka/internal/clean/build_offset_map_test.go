@@ -6,7 +6,7 @@ import (
 	"errors"
 	"testing"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // fill builds the offset map of a log and returns the offsets of some keys in it.

@@ -32,5 +32,5 @@
 //   - the same input gives the same bytes, whatever the size of the pieces
 //
 // Not here: reading, writing and replacing segments and indexes, checkpoints, and the lock on a
-// log that is being cleaned (plog); batches and codecs (internal/record).
+// log that is being cleaned (plog); batches and codecs (internal/kafka/record).
 package clean

@@ -2,7 +2,7 @@ package clean
 
 import (
 	"trial/engine/kafka/plog/format"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // Filter produces the batches of the cleaned log (Cleaner.cleanInto, MemoryRecords.filterTo).

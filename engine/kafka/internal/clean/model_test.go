@@ -11,7 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/engine/kafka/plog/format"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // writer appends records and markers to a partition, as clients and coordinators do.

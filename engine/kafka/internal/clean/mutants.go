@@ -1,8 +1,8 @@
 package clean
 
 import (
+	"trial/internal/kafka/record"
 	"trial/internal/mutant"
-	"trial/internal/record"
 )
 
 // Planted counts how often a mutant was reached since Start, and how often it changed the

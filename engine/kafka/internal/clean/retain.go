@@ -3,7 +3,7 @@ package clean
 import (
 	"slices"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // LastRecord describes the last data batch of a producer in the log, and its epoch

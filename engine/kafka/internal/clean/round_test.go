@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"trial/engine/kafka/plog/format"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // file is a segment of a log in memory.

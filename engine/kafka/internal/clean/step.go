@@ -3,7 +3,7 @@ package clean
 import (
 	"fmt"
 
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // stepBytes is the number of bytes of records after which Fill.Feed and Filter.Feed return.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"trial/engine/kafka/plog/format"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // Tests write logs as text, with one batch per line:

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"trial/engine/kafka/plog/format"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // txns contains the state of transactions while a cleaner reads batches in order

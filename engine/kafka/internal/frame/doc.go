@@ -4,5 +4,5 @@
 //
 //   - FetchEncoder returns the same bytes as kmsg, with file regions instead of record data
 //
-// Not here: all other frames (internal/wire).
+// Not here: all other frames (internal/kafka/wire).
 package frame

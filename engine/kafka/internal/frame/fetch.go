@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // Region is record data that stays in a file. The zero Region is empty.

@@ -9,7 +9,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/internal/frame"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 func drawFetch(t *rapid.T) (*kmsg.FetchResponse, []frame.Region, []byte) {

@@ -5,7 +5,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // EncodeShareFetch is FetchEncoder.Encode for ShareFetch, versions 1 and 2. Each partition has a region.

@@ -21,7 +21,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/engine/timers"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // errTimeout is the error of a request without a response in time, and of all requests after

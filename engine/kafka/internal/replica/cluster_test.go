@@ -13,7 +13,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 	"trial/sim"
 	"trial/sim/testhost"
 )

@@ -5,7 +5,7 @@ import (
 
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 func batchView(b record.Batch) view.Batch {

@@ -6,7 +6,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // fetchAppend is one append of fetched records.

@@ -10,8 +10,8 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/timers"
-	"trial/internal/wire"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/wire"
 )
 
 // The versions of the requests that followers send: Fetch with topic ids and the

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"trial/clock"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // reviewSkips lets an idle fetcher with many partitions leave out most of its periodic reviews (Fetcher.collect), and still

@@ -6,7 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // trio returns three nodes. Node 1 leads in epoch 1 and the others follow.

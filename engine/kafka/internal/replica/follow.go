@@ -5,8 +5,8 @@ import (
 
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
+	"trial/internal/kafka/record"
 	"trial/internal/must"
-	"trial/internal/record"
 )
 
 // errCorrupt is the error for fetched records that cannot be parsed, or do not continue

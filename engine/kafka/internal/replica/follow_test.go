@@ -9,7 +9,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // soloFollower returns a follower in epoch 2, after a crash. Its log has records of epoch 1, all below its recovery

@@ -1,8 +1,8 @@
 package replica
 
 import (
+	"trial/internal/kafka/record"
 	"trial/internal/mutant"
-	"trial/internal/record"
 )
 
 // bugEXT08 is the mutant EXT-08 (KAFKA-9617): the follower checks the size of the batches that it

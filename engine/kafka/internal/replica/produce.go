@@ -3,7 +3,7 @@ package replica
 import (
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // The values of acks.

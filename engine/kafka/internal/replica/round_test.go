@@ -10,7 +10,7 @@ import (
 	"trial/disk/simdisk"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // script is a transport whose responses the test provides.

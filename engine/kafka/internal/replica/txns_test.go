@@ -8,7 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 var codeBadState int16 = 48 // INVALID_TXN_STATE

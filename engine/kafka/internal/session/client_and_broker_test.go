@@ -7,7 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/engine"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // world is one client and one broker with fetch sessions, which the broker sometimes loses. hw

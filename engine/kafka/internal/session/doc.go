@@ -9,5 +9,5 @@
 //   - a session contains the partitions that its client fetches now, without those that the
 //     client has removed
 //
-// Not here: requests, responses and reading (engine/kafka), the client side (internal/wire).
+// Not here: requests, responses and reading (engine/kafka), the client side (internal/kafka/wire).
 package session

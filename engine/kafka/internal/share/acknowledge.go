@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/internal/share/state"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // The types of acknowledgements. Gap is for an offset without a record.

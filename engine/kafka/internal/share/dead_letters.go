@@ -11,7 +11,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/internal/share/state"
 	"trial/engine/kafka/plog"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // deadLetters writes a record to the dead-letter topic for each Archiving record of a partition, and then

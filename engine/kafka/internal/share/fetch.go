@@ -8,7 +8,7 @@ import (
 	"trial/engine/kafka/internal/frame"
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/internal/share/state"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // FetchArgs are the parameters of a ShareFetch request.

@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"trial/engine/kafka/internal/share/state"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // letterBatch builds a record batch of dead letters, in Kafka's format.

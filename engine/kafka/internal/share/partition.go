@@ -15,7 +15,7 @@ import (
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
 	"trial/engine/timers"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // partition is a share partition at its leader (SharePartition).

@@ -9,8 +9,8 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/internal/share/state"
 	"trial/engine/kafka/view"
-	"trial/internal/xkerr"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/xkerr"
 )
 
 // The epochs of requests that open and close a session.

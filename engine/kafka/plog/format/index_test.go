@@ -8,8 +8,8 @@ import (
 
 	"pgregory.net/rapid"
 
+	"trial/internal/kafka/record"
 	"trial/internal/must"
-	"trial/internal/record"
 )
 
 // t0 is the start time of the files in testdata, in milliseconds.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"math"
 
+	"trial/internal/kafka/record"
 	"trial/internal/must"
-	"trial/internal/record"
 )
 
 // Layout of a .snapshot file: version int16, CRC-32C uint32 of the rest of the file, number of

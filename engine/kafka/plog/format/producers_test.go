@@ -10,8 +10,8 @@ import (
 
 	"pgregory.net/rapid"
 
+	"trial/internal/kafka/record"
 	"trial/internal/must"
-	"trial/internal/record"
 )
 
 func TestSnapshotsThatKafkaWrote(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"trial/checks/bytes"
 	"trial/checks/wiretap"
 	"trial/engine/kafka/view"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // Conn is one end of a connection, at a node of the engine.

@@ -6,7 +6,7 @@ import (
 	"trial/checks/bytes"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // Wrote is called when a disk operation of a node has ended. path is that of its file before the operation.

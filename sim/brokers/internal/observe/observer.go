@@ -18,7 +18,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 )
 

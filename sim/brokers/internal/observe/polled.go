@@ -8,8 +8,8 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/control/image"
-	"trial/internal/wire"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/wire"
 	"trial/sim/cluster/plan"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/control/image"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // With ZooKeeper the controller sends each change to the brokers after ZooKeeper has stored it. Before Kafka 2.7 a leader

@@ -5,8 +5,8 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/wire"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/kafka/wire"
 )
 
 // Client is a client that brokers have denied or throttled.

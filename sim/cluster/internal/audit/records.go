@@ -4,7 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/access"
-	"trial/internal/record"
+	"trial/internal/kafka/record"
 )
 
 // records checks the responses about records, offsets and metadata of topics.

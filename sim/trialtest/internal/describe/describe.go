@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"trial/clock"
-	"trial/internal/phrase"
+	"trial/internal/text/phrase"
 	"trial/sim/report"
 	"trial/sim/trialrun"
 )

@@ -19,9 +19,9 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/atomicfile"
-	"trial/internal/lessgc"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
+	"trial/internal/file/atomicfile"
+	"trial/internal/machine/lessgc"
 	"trial/sim/brokers"
 	"trial/sim/cluster/compare"
 	"trial/sim/cluster/plan"

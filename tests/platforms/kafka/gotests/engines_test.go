@@ -5,7 +5,7 @@ package gotests
 import (
 	"testing"
 
-	"trial/internal/testcache"
+	"trial/internal/machine/testcache"
 	"trial/sim/simtest"
 	"trial/sim/simtest/realbroker"
 	"trial/tests/internal/sketches"

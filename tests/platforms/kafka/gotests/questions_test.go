@@ -8,7 +8,7 @@ import (
 
 	"trial/client"
 	"trial/clock"
-	"trial/internal/testcache"
+	"trial/internal/machine/testcache"
 	"trial/sim/simtest"
 	"trial/sim/simtest/realbroker"
 )

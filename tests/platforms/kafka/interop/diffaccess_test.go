@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/client/requests"
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // role is the sender of a step.

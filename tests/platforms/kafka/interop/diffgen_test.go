@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/client/requests"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // offer is an API key with the versions that Kafka's broker listener advertises.

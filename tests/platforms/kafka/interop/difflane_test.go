@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/client/requests"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // lane runs sequences on both clusters, one after the other.

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/host/serve"
-	"trial/internal/freeport"
+	"trial/internal/machine/freeport"
 )
 
 // security describes two clusters whose listeners need SASL.

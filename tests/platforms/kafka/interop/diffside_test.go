@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/client/requests"
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // answerLimit is the time limit for a response before a probe is sent. Generated requests

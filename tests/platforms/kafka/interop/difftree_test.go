@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/client/requests"
-	records "trial/internal/record"
-	"trial/internal/record/codec"
+	records "trial/internal/kafka/record"
+	"trial/internal/kafka/record/codec"
 )
 
 // node is a part of a response: a value, or a struct or a list with child nodes.

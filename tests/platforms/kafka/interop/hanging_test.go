@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"trial/host/serve"
-	encode "trial/internal/record"
+	encode "trial/internal/kafka/record"
 )
 
 // A transaction that no coordinator has stored blocks read_committed consumers forever.

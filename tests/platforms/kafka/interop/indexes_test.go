@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"trial/engine/kafka/plog/format"
-	batches "trial/internal/record"
+	batches "trial/internal/kafka/record"
 	"trial/tests/internal/suite"
 )
 

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/freeport"
+	"trial/internal/machine/freeport"
 	"trial/tests/internal/suite"
 )
 

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"trial/host/serve"
-	"trial/internal/freeport"
+	"trial/internal/machine/freeport"
 )
 
 // If the environment variable asNode is set, the test binary runs as a node of a cluster.

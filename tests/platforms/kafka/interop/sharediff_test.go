@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/host/serve"
-	batches "trial/internal/record"
+	batches "trial/internal/kafka/record"
 	"trial/tests/internal/sharegroup"
 )
 

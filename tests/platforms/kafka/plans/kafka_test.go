@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/lessgc"
+	"trial/internal/machine/lessgc"
 	"trial/sim/brokers"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"

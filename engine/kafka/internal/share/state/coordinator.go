@@ -9,7 +9,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/coord"
-	"trial/internal/xkerr"
+	"trial/internal/kafka/xkerr"
 )
 
 // Env gives a coordinator access to its broker.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/xslices"
+	"trial/internal/data/xslices"
 )
 
 // The five APIs have one shape, but kmsg has other types for each. These functions only convert.

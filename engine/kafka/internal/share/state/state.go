@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/wire"
+	"trial/internal/kafka/wire"
 )
 
 // Key identifies a share partition: a partition as one share group sees it.
