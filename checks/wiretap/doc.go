@@ -1,4 +1,4 @@
-// Package wiretap reads the Kafka frames between clients and brokers. Pairs finds the request of each response, for every
+// Package wiretap (internal) reads the Kafka frames between clients and brokers. Pairs finds the request of each response, for every
 // reader of frames. Tap writes the history of external clients: which records a client sent, which ones were
 // acknowledged to it, which machine received a record, and which group member committed an offset. It works for every
 // client library, because it needs only the frames. Shares writes the history of share groups. Stores reads the statements

@@ -1,4 +1,4 @@
-// Package timers names the classes of the timers of brokers, controllers and clients. A fault can delay the
+// Package timers (internal) names the classes of the timers of brokers, controllers and clients. A fault can delay the
 // timers of one class.
 //
 // # Invariants

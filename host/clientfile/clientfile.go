@@ -1,4 +1,4 @@
-// Package clientfile formats the lines of the files with which clients connect to a cluster.
+// Package clientfile (internal) formats the lines of the files with which clients connect to a cluster.
 //
 // # Invariants
 //

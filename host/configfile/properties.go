@@ -1,4 +1,4 @@
-// Package configfile reads the configs with which a node starts: properties files, and the values of
+// Package configfile (internal) reads the configs with which a node starts: properties files, and the values of
 // Kafka's config providers.
 //
 // # Invariants

@@ -1,4 +1,4 @@
-// Package kafkaenv translates the environment of a container to the configs of a node, by the rules
+// Package kafkaenv (internal) translates the environment of a container to the configs of a node, by the rules
 // of the images apache/kafka, confluentinc/cp-kafka and bitnami/kafka.
 //
 // # Invariants

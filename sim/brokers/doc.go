@@ -1,4 +1,4 @@
-// Package brokers runs other brokers than Trial's own as the nodes of a simulated cluster: releases of Apache Kafka,
+// Package brokers (internal) runs other brokers than Trial's own as the nodes of a simulated cluster: releases of Apache Kafka,
 // and any program that has a description. The nodes and their services are machines of sim/linux. Their connections are those of
 // net/simnet and their volumes those of disk/simdisk, so faults treat them as they treat Trial's brokers.
 //

@@ -1,4 +1,4 @@
-// Package detruntime makes a deterministic Go runtime on the user's machine. It edits copies
+// Package detruntime (internal) makes a deterministic Go runtime on the user's machine. It edits copies
 // of some files of the installed Go and writes an overlay file for the flag -overlay of the go
 // command. In a program that is built with this overlay, a testing/synctest bubble can follow a
 // seed: the order of goroutines, timers, select, maps and all random numbers are the same in

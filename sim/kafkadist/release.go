@@ -1,4 +1,4 @@
-// Package kafkadist finds the jars of a release of Apache Kafka or ZooKeeper, and a JDK that can run them.
+// Package kafkadist (internal) finds the jars of a release of Apache Kafka or ZooKeeper, and a JDK that can run them.
 //
 // The jars come from a folder, or from the user's Maven. A folder of the cache exists only after its
 // download is complete, so processes share the cache without a lock.

@@ -1,4 +1,4 @@
-// Package linux runs programs in any language as machines of a simulated cluster. Faults kill, pause and cut off
+// Package linux (internal) runs programs in any language as machines of a simulated cluster. Faults kill, pause and cut off
 // these machines as they do with brokers, and the tap of the run sees their frames.
 //
 // In virtual time the programs run under sim/linux/supervisor, and a seed gives one run. In real time they are ordinary processes

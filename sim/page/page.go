@@ -1,4 +1,4 @@
-// Package page has the pages of Trial as files for a browser: the report of a trial, the timeline of a run, the live cluster
+// Package page (internal) has the pages of Trial as files for a browser: the report of a trial, the timeline of a run, the live cluster
 // of simrun play, and the cluster of simrun serve.
 //
 // Their sources are TypeScript below src. dist has the built pages, which Go embeds, so that `go install`

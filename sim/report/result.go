@@ -1,4 +1,4 @@
-// Package report defines the result of a test. A front end, such as simrun try or a Go test, fills a [Result]. Its text and its
+// Package report (internal) defines the result of a test. A front end, such as simrun try or a Go test, fills a [Result]. Its text and its
 // HTML page (package overview) are functions of that value. The subpackages record, explain and draw single runs.
 //
 // Not here: the rule for a verdict (sim/report/verdict), and the JSON formats, which each command keeps.

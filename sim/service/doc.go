@@ -1,4 +1,4 @@
-// Package service decides which faults to try against a user's service, for simrun try and for Go tests. It
+// Package service (internal) decides which faults to try against a user's service, for simrun try and for Go tests. It
 // lists fault scenarios ([Situation]), generates random faults, tracks what was covered, and shrinks a failure. It runs
 // nothing itself.
 //

@@ -1,4 +1,4 @@
-// Package firstrun asks a described engine what it offers, in a short run before all others. Plans then use only that.
+// Package firstrun (internal) asks a described engine what it offers, in a short run before all others. Plans then use only that.
 //
 // The result isn't cached, because any file that the broker reads may have changed.
 //

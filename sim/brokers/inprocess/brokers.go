@@ -1,4 +1,4 @@
-// Package inprocess runs any engine.Program that speaks Kafka's protocol as the brokers of a simulated cluster.
+// Package inprocess (internal) runs any engine.Program that speaks Kafka's protocol as the brokers of a simulated cluster.
 //
 // # Invariants
 //

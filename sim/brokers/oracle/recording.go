@@ -1,4 +1,4 @@
-// Package oracle compares the responses of Trial's engine with those that Apache Kafka has given. A recording has the
+// Package oracle (internal) compares the responses of Trial's engine with those that Apache Kafka has given. A recording has the
 // requests of many independent sequences, each with its virtual time and with Kafka's response. Replay sends them to
 // Trial's engine at the same times, and compares the responses and their delays. It needs no Java. Table.Add does the
 // same with any other engine, for simrun compare.

@@ -1,4 +1,4 @@
-// Package play runs a cluster that a person watches and controls: the live page of simrun play, in a
+// Package play (internal) runs a cluster that a person watches and controls: the live page of simrun play, in a
 // browser or with WebAssembly.
 //
 // # Invariants

@@ -1,4 +1,4 @@
-// Package stories has short lessons about Kafka. Each story asks a question, runs a cluster, and answers
+// Package stories (internal) has short lessons about Kafka. Each story asks a question, runs a cluster, and answers
 // from what happened in this run.
 //
 // A claim has an explanation, the evidence for it, and an observation that is true in any run. The answer has the

@@ -1,4 +1,4 @@
-// Package clientlink connects code that is no state machine to the simulated network: Go functions (sim/bubble), and programs
+// Package clientlink (internal) connects code that is no state machine to the simulated network: Go functions (sim/bubble), and programs
 // (sim/linux), which include other brokers. Such code has sockets with bytes, and the network carries frames. The package has
 // their ports, links and frames, the moments at which faults can begin, and the back-off of restarts.
 //

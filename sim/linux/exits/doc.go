@@ -1,4 +1,4 @@
-// Package exits reports the interventions that a passing run needed: Trial restarts a process that exits,
+// Package exits (internal) reports the interventions that a passing run needed: Trial restarts a process that exits,
 // and kills one that doesn't shut down. The package decides which of these events are warnings.
 //
 // # Exits

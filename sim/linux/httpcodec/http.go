@@ -1,4 +1,4 @@
-// Package httpcodec writes the requests of the kubelet's HTTP and gRPC probes, and reads their responses.
+// Package httpcodec (internal) writes the requests of the kubelet's HTTP and gRPC probes, and reads their responses.
 //
 // Not here: connections, timeouts and following redirects (sim/linux).
 package httpcodec

@@ -1,4 +1,4 @@
-// Package supervisor runs unmodified Linux programs in virtual time. It needs amd64 or arm64, ptrace of its own children
+// Package supervisor (internal) runs unmodified Linux programs in virtual time. It needs amd64 or arm64, ptrace of its own children
 // and seccomp filters, but no root, no namespaces and no preloaded library. It is no sandbox for hostile code.
 //
 // A seccomp filter stops a thread at each system call whose result could differ between runs. One thread of all machines

@@ -1,4 +1,4 @@
-// Package explain tells in a few plain sentences what happened in a recorded run: what led to a
+// Package explain (internal) tells in a few plain sentences what happened in a recorded run: what led to a
 // violation, and the stories of one record, one partition and one consumer group.
 //
 // # Invariants

@@ -1,4 +1,4 @@
-// Package timeline makes the data of the timeline page from a recorded run: who led when, which nodes
+// Package timeline (internal) makes the data of the timeline page from a recorded run: who led when, which nodes
 // were down or cut off, what clients sent and received, and where a guarantee was broken.
 //
 // # Invariants

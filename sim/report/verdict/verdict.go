@@ -1,4 +1,4 @@
-// Package verdict has the one rule that decides whether a trial, a Go test, a run of seeds or a set of shards has passed.
+// Package verdict (internal) has the one rule that decides whether a trial, a Go test, a run of seeds or a set of shards has passed.
 // Each of them collects Facts, and only prints what Decide returns.
 //
 // # Invariants

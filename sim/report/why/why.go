@@ -1,4 +1,4 @@
-// Package why finds the time after which the failure of a run is inevitable. It runs the plan again with
+// Package why (internal) finds the time after which the failure of a run is inevitable. It runs the plan again with
 // other futures: up to a given time the run is the same, and then it has other latencies and other random choices. In
 // half of the futures no more faults begin.
 //

@@ -1,4 +1,4 @@
-// Package baseline reads, writes and matches trial-mistakes.yaml, the file with a project's baseline entries
+// Package baseline (internal) reads, writes and matches trial-mistakes.yaml, the file with a project's baseline entries
 // (simrun accept) and regression cases (simrun keep).
 //
 // # The file

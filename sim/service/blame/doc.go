@@ -1,4 +1,4 @@
-// Package blame finds the lines of the user's code and the settings of libraries that belong to a failure. It joins the steps of a
+// Package blame (internal) finds the lines of the user's code and the settings of libraries that belong to a failure. It joins the steps of a
 // story (identity.Trail) with the events of the watched code.
 //
 // # Invariants

@@ -1,4 +1,4 @@
-// Package causes explains a failure. Its rules read a trace from package ledger, select the events for the timeline, and return a
+// Package causes (internal) explains a failure. Its rules read a trace from package ledger, select the events for the timeline, and return a
 // [Claim]: a code with the events that prove it. Package text turns both into sentences.
 //
 // The rule for a commit that the group rejected is typical:

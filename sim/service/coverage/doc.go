@@ -1,4 +1,4 @@
-// Package coverage decides what the runs of a trial or of a Go test have shown: which promises they could have broken,
+// Package coverage (internal) decides what the runs of a trial or of a Go test have shown: which promises they could have broken,
 // and which failures a known problem explains.
 //
 // # Invariants

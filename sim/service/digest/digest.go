@@ -1,4 +1,4 @@
-// Package digest records what a trial has run, so that the shards of a trial can be compared.
+// Package digest (internal) records what a trial has run, so that the shards of a trial can be compared.
 //
 // # Invariants
 //

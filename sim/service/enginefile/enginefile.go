@@ -1,4 +1,4 @@
-// Package enginefile loads engines whose descriptions may have keys of trial.yaml: services, images and environments.
+// Package enginefile (internal) loads engines whose descriptions may have keys of trial.yaml: services, images and environments.
 // It passes the parser in sim/service/spec to sim/brokers, which cannot import it.
 //
 // # Invariants

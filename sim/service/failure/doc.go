@@ -1,4 +1,4 @@
-// Package failure reports on the runs of a described engine: its differences from Kafka, the failures that its author
+// Package failure (internal) reports on the runs of a described engine: its differences from Kafka, the failures that its author
 // has accepted, and a shrunk plan with a story for each other kind of failure. The command and Go tests share it.
 //
 // # The report

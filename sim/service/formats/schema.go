@@ -1,4 +1,4 @@
-// Package formats translates between JSON and records in Avro, Protobuf and JSON Schema, with or without the framing of Confluent's
+// Package formats (internal) translates between JSON and records in Avro, Protobuf and JSON Schema, with or without the framing of Confluent's
 // schema registry. It generates the fields that a template leaves out.
 //
 // # Invariants

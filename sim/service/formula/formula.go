@@ -1,4 +1,4 @@
-// Package formula has the expressions of promises. Their language is Expr (https://expr-lang.org).
+// Package formula (internal) has the expressions of promises. Their language is Expr (https://expr-lang.org).
 //
 // Not here: where the rows and records come from.
 package formula

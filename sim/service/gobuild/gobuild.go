@@ -1,4 +1,4 @@
-// Package gobuild builds main packages into Trial's cache.
+// Package gobuild (internal) builds main packages into Trial's cache.
 //
 // # Invariants
 //

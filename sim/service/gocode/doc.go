@@ -1,4 +1,4 @@
-// Package gocode builds a Go program whose code Trial can watch. An overlay gives the compiler the user's files with sites, and
+// Package gocode (internal) builds a Go program whose code Trial can watch. An overlay gives the compiler the user's files with sites, and
 // adds the package agent to the user's module. sim/linux/code_messages.go describes sites and messages.
 //
 // # Invariants

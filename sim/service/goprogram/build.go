@@ -1,4 +1,4 @@
-// Package goprogram gives a Program of a Go test what a trial does with a Go package: the build that watches its code,
+// Package goprogram (internal) gives a Program of a Go test what a trial does with a Go package: the build that watches its code,
 // and the lines of that code behind a failure.
 //
 // # Invariants

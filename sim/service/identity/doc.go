@@ -1,4 +1,4 @@
-// Package identity says what a failure is, for baselines and regression cases: its symptom, its signs, its harm, the machine whose
+// Package identity (internal) says what a failure is, for baselines and regression cases: its symptom, its signs, its harm, the machine whose
 // service it belongs to, and the [Trail] from which package blame finds its location.
 //
 // Users store these values, so they must stay the same for a run, whatever a report says about it. That is why this package reads only

@@ -1,4 +1,4 @@
-// Package ledger says what happened to the records of a run. It blames nobody and words nothing: package identity derives from it
+// Package ledger (internal) says what happened to the records of a run. It blames nobody and words nothing: package identity derives from it
 // what baselines match, and package causes what reports say.
 //
 // A [History] collects the requests of the clients and the facts of the brokers while a run goes on. After a failure, a [Ledger]

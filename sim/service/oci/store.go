@@ -1,4 +1,4 @@
-// Package oci gets container images from registries, container engines and files, and unpacks them into a cache.
+// Package oci (internal) gets container images from registries, container engines and files, and unpacks them into a cache.
 //
 // The cache has a directory for each layer. Its files have numbers for names, and an index has their paths, links, owners and
 // modes. So no name in a layer ever reaches the file system of the host, and unpacking needs no privileges.

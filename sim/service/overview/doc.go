@@ -1,4 +1,4 @@
-// Package overview makes the report page of a trial, of merged shards, and of a Go test.
+// Package overview (internal) makes the report page of a trial, of merged shards, and of a Go test.
 //
 // # Invariants
 //

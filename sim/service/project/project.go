@@ -1,4 +1,4 @@
-// Package project reads Compose files. For simrun try it decides which services Trial replaces, which it leaves out, and which
+// Package project (internal) reads Compose files. For simrun try it decides which services Trial replaces, which it leaves out, and which
 // run (Load). For simrun run --cluster it translates the brokers to a cluster (ReadCluster).
 //
 // # Invariants

@@ -1,4 +1,4 @@
-// Package promise checks what a service guarantees: that each record has an effect once, at least once, at most once, in order or
+// Package promise (internal) checks what a service guarantees: that each record has an effect once, at least once, at most once, in order or
 // in time, and that the service recovers after the faults. sim/simtest and simrun try both use it.
 //
 // A [Check] compares records with effects. For a violation, [Check.Explain] assembles a [Failure] from four packages:

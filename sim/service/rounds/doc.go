@@ -1,4 +1,4 @@
-// Package rounds executes the rounds of package service within one run, for programs and Go tests alike. It
+// Package rounds (internal) executes the rounds of package service within one run, for programs and Go tests alike. It
 // builds the map of the services, injects faults, decides whether a scenario occurred, and checks that instances
 // recover.
 //

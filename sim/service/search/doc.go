@@ -1,4 +1,4 @@
-// Package search drives the runs of simrun try and of Go tests. It orders the runs, confirms, accepts and
+// Package search (internal) drives the runs of simrun try and of Go tests. It orders the runs, confirms, accepts and
 // shrinks failures, retries regression cases, examines slow shutdowns, and reports which required runs are missing.
 //
 // An [Executor] declares the faults that it supports and turns an attempt into an outcome, and an [Observer] reports

@@ -1,4 +1,4 @@
-// Package sequence checks the guarantees of one run, for simrun try and Go tests alike. A front end supplies a [Run], the records and
+// Package sequence (internal) checks the guarantees of one run, for simrun try and Go tests alike. A front end supplies a [Run], the records and
 // outputs of each [Guarantee], and a [Host] that lets time pass. After the faults it takes these steps:
 //
 //  1. [Wait] for missing outputs, and then for duplicates. A record counts as lost once nothing has progressed for longer than all

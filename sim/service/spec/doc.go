@@ -1,4 +1,4 @@
-// Package spec describes a test: its cluster, services, workloads, guarantees and faults. It reads trial.yaml and the
+// Package spec (internal) describes a test: its cluster, services, workloads, guarantees and faults. It reads trial.yaml and the
 // x-trial keys of a Compose file, validates flags and files, adds the defaults, and knows which variables are secrets.
 // docs/reference/trial-file.md lists the keys, and this comment covers the edge cases. A file is one YAML document of
 // at most 1 MiB.

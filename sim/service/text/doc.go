@@ -1,4 +1,4 @@
-// Package text words what packages ledger and causes found. [Line] is the sentence for an entry of a timeline, [Sentence] that for a
+// Package text (internal) words what packages ledger and causes found. [Line] is the sentence for an entry of a timeline, [Sentence] that for a
 // cause, a fact, a doubt or advice, and [Story] lays both out.
 //
 // Each sentence is a template that is filled only from the events of its claim:

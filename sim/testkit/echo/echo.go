@@ -1,4 +1,4 @@
-// Package echo is a small engine: servers that send every frame back, and clients that
+// Package echo (internal) is a small engine: servers that send every frame back, and clients that
 // send them pings. It tests the interface of package engine. The simulator's own tests and its
 // benchmark for idle nodes use it.
 //

@@ -1,4 +1,4 @@
-// Package enginetest is the test suite that every host must pass: the simulator and the
+// Package enginetest (internal) is the test suite that every host must pass: the simulator and the
 // real one. The test of a host calls Run with a function that builds a Harness.
 //
 // # Invariants

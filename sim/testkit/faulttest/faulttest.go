@@ -1,4 +1,4 @@
-// Package faulttest checks that an executor applies each fault that faults/catalog claims for it.
+// Package faulttest (internal) checks that an executor applies each fault that faults/catalog claims for it.
 //
 // Not here: whether an effect is the right one. Each fault has its own tests for that.
 package faulttest

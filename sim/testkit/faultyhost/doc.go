@@ -1,4 +1,4 @@
-// Package faultyhost runs a test as on a computer that accepts a system call and does not apply it. It needs Linux.
+// Package faultyhost (internal) runs a test as on a computer that accepts a system call and does not apply it. It needs Linux.
 //
 // Not here: the probe that notices this (sim/linux/supervisor).
 package faultyhost

@@ -1,4 +1,4 @@
-// Package fleet runs a cluster in which each broker is a process of simrun serve, and kills them under load.
+// Package fleet (internal) runs a cluster in which each broker is a process of simrun serve, and kills them under load.
 //
 // Not here: the build of the program.
 package fleet

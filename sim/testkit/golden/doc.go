@@ -1,4 +1,4 @@
-// Package golden runs script tests: a file has commands and the expected output after them. It is a
+// Package golden (internal) runs script tests: a file has commands and the expected output after them. It is a
 // test that can be read as documentation.
 //
 //	# What must happen here, and why it matters.

@@ -1,4 +1,4 @@
-// Package jartest writes jars for tests.
+// Package jartest (internal) writes jars for tests.
 //
 // Not here: reading them (sim/linux/jvmcode).
 package jartest

@@ -1,4 +1,4 @@
-// Package manual reads the pages of the manual for tests.
+// Package manual (internal) reads the pages of the manual for tests.
 //
 // Not here: running their commands (tests/internal/reader).
 package manual

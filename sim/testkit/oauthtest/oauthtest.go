@@ -1,4 +1,4 @@
-// Package oauthtest is an identity provider for tests: keys, signed tokens, and an HTTP handler with a JWKS and a token
+// Package oauthtest (internal) is an identity provider for tests: keys, signed tokens, and an HTTP handler with a JWKS and a token
 // endpoint.
 //
 // Not here: the validation of tokens (package oauth).

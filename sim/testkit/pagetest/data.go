@@ -1,4 +1,4 @@
-// Package pagetest reads the data of a page for tests.
+// Package pagetest (internal) reads the data of a page for tests.
 //
 // Not here: tests in a browser (tests/platforms/browsers).
 package pagetest

@@ -1,4 +1,4 @@
-// Package servetest has the steps that tests of real brokers share, in host/serve and in the suites.
+// Package servetest (internal) has the steps that tests of real brokers share, in host/serve and in the suites.
 //
 // Not here: the start of a cluster (serve.StartTest).
 package servetest

@@ -1,4 +1,4 @@
-// Package sweep selects the seeds of Trial's own tests. tests/detection/seeds runs the same tests with more seeds.
+// Package sweep (internal) selects the seeds of Trial's own tests. tests/detection/seeds runs the same tests with more seeds.
 //
 //	SIM_RUNS=500     500 seeds instead of the test's usual number
 //	SIM_SEED=random  consecutive seeds from a random start; go test does not cache the result

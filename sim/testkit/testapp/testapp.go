@@ -1,4 +1,4 @@
-// Package testapp has the services that the tests of simrun try run. The first argument selects a service, and further words
+// Package testapp (internal) has the services that the tests of simrun try run. The first argument selects a service, and further words
 // select its habits and mistakes, as in "-service commit-first". tests/internal/app is the program.
 //
 // # Invariants

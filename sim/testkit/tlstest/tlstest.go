@@ -1,4 +1,4 @@
-// Package tlstest makes certificates for tests.
+// Package tlstest (internal) makes certificates for tests.
 //
 // Not here: the configs that use them (package tlsconf).
 package tlstest

@@ -1,4 +1,4 @@
-// Package trytest writes the command lines of tests of simrun try, and checks their output. Unit tests and suites share it.
+// Package trytest (internal) writes the command lines of tests of simrun try, and checks their output. Unit tests and suites share it.
 //
 // # Invariants
 //

@@ -1,4 +1,4 @@
-// Package agent is the part of Trial in a watched Go program. gocode copies it into the user's module, with another table.go.
+// Package agent (internal) is the part of Trial in a watched Go program. gocode copies it into the user's module, with another table.go.
 //
 // # Invariants
 //

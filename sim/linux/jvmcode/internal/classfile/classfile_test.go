@@ -9,7 +9,7 @@ import (
 
 // sample returns a class with loops, handlers and frames. Package jvmcode lets a JVM verify thousands of rewritten classes.
 func sample(t testing.TB) []byte {
-	jar, err := zip.OpenReader("../jvmcode/agent.jar")
+	jar, err := zip.OpenReader("../../agent.jar")
 	if err != nil {
 		t.Fatal(err)
 	}
