@@ -108,7 +108,7 @@ func (v value) probe(key string, s *Service) *linux.Probe {
 }
 
 // handlers returns the readers of some kinds of actions.
-func (v value) handlers(a *linux.Action, s *Service, kinds ...program.ActionKind) fields {
+func (v value) handlers(a *linux.Action, s *Service, kinds ...linux.ActionKind) fields {
 	port := func(v value) { a.Port = v.port(s.namedPorts) }
 	isTLS := false
 	all := map[linux.ActionKind]fields{
