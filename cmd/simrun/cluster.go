@@ -18,8 +18,8 @@ import (
 	"trial/sim/brokers"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
-	"trial/sim/report/verdict"
 	"trial/sim/strimzi"
+	"trial/sim/verdict"
 )
 
 // clusterFlags are the options for runs of a Strimzi cluster (simrun run --cluster).

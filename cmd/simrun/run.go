@@ -22,8 +22,8 @@ import (
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/sim/report/recording"
-	"trial/sim/report/verdict"
 	"trial/sim/service/failure"
+	"trial/sim/verdict"
 )
 
 // runCommand runs a range of seeds.

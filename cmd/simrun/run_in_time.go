@@ -6,8 +6,8 @@ import (
 
 	"trial/internal/machine/parallel"
 	"trial/sim/cluster/run"
-	"trial/sim/report/verdict"
 	"trial/sim/service/failure"
+	"trial/sim/verdict"
 )
 
 // describedTime is for the seeds of a described engine that can no longer pass, summed over all jobs.

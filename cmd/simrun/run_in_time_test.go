@@ -6,8 +6,8 @@ import (
 
 	"trial/cmd/simrun/internal/hunt"
 	"trial/sim/cluster/run"
-	"trial/sim/report/verdict"
 	"trial/sim/service/failure"
+	"trial/sim/verdict"
 )
 
 func TestTheDefaultOfAFailedEngineEndsInTime(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/internal/cli"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 	"trial/try/command"
 )
 

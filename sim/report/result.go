@@ -1,14 +1,14 @@
 // Package report (internal) defines the result of a test. A front end, such as simrun try or a Go test, fills a [Result]. Its text and its
 // HTML page (package overview) are functions of that value. The subpackages record, explain and draw single runs.
 //
-// Not here: the rule for a verdict (sim/report/verdict), and the JSON formats, which each command keeps.
+// Not here: the rule for a verdict (sim/verdict), and the JSON formats, which each command keeps.
 package report
 
 import (
 	"strings"
 
 	"trial/internal/text/phrase"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // Result is what a test has shown. It contains no secrets.

@@ -5,7 +5,7 @@ import (
 
 	"trial/faults"
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // Kills says which services a search has tried to kill, and which of them a kill has met at a step. Only such a kill shows a commit

@@ -10,7 +10,7 @@ import (
 	"trial/faults/catalog"
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // Pace says how long a record waits without faults: for its effect, and for its commit. A time is 0 if the usual waits cover it.

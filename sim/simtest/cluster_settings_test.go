@@ -15,7 +15,7 @@ import (
 	"trial/faults"
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 var plainTopic = []Topic{{Name: "orders"}}

@@ -8,7 +8,7 @@ import (
 	"trial/engine"
 	"trial/internal/data/xslices"
 	"trial/sim/internal/testrun"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // Caller is a client in a history of package trial/sim/linear. It gives operations their virtual times, and their client's name in a

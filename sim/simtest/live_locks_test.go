@@ -12,7 +12,7 @@ import (
 	"trial/internal/data/xslices"
 	"trial/sim/internal/driver"
 	"trial/sim/internal/testrun"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // franz-go holds a mutex while it joins a group, also between two attempts, and its automatic commit waits for that mutex.

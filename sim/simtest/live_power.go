@@ -7,8 +7,8 @@ import (
 
 	"trial/sim/internal/child"
 	"trial/sim/internal/process"
-	"trial/sim/report/verdict"
 	"trial/sim/service/promise"
+	"trial/sim/verdict"
 )
 
 // notePowerFailure records a coverage gap for each machine that might have lost data. Files are real, so it loses none.

@@ -11,7 +11,7 @@ import (
 	"trial/faults"
 	"trial/sim/internal/aiming"
 	"trial/sim/internal/virtualtime"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // stepper is the scheduler of Run. The test function steps the simulation whenever it waits, and the services run between two events.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // SendTombstone is Send for a record with a null value; Send with the value "" sends an empty one. In a topic with

@@ -12,8 +12,8 @@ import (
 	"trial/internal/text/phrase"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/seededrand"
-	"trial/sim/report/verdict"
 	"trial/sim/trialrun"
+	"trial/sim/verdict"
 )
 
 // Config selects the runs of a test. The zero value runs 100 seeds.

@@ -14,7 +14,7 @@ import (
 	"trial/internal/file/input"
 	"trial/internal/text/escape"
 	"trial/sim/cluster/plan"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 	"trial/try/internal/report"
 )
 

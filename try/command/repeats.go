@@ -9,8 +9,8 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/file/input"
-	"trial/sim/report/verdict"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 )
 
 const (

@@ -18,7 +18,7 @@ import (
 	"trial/internal/file/atomicfile"
 	"trial/internal/file/input"
 	"trial/internal/text/escape"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 	"trial/try/internal/report"
 	"trial/try/internal/shard"
 )

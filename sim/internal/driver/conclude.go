@@ -14,8 +14,8 @@ import (
 	"trial/sim/internal/testconfig"
 	"trial/sim/internal/testrun"
 	"trial/sim/report"
-	"trial/sim/report/verdict"
 	"trial/sim/service/coverage"
+	"trial/sim/verdict"
 )
 
 // Conclude gives a test its verdict, however its runs were chosen and executed.

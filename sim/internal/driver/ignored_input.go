@@ -11,7 +11,7 @@ import (
 	"trial/internal/text/escape"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/testrun"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // ignoredInput collects what the user wrote, but the runs of a test didn't honour: settings that aren't simulated, and

@@ -7,12 +7,12 @@ import (
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/report"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
 	"trial/sim/service/coverage"
 	"trial/sim/service/overview"
 	"trial/sim/service/search"
+	"trial/sim/verdict"
 )
 
 // result returns what the test has shown so far. Only the HTML report is verbose.

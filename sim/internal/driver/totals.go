@@ -10,11 +10,11 @@ import (
 	"trial/sim/internal/testrun"
 	"trial/sim/linux/exits"
 	"trial/sim/report"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
 	"trial/sim/service/coverage"
 	"trial/sim/service/overview"
+	"trial/sim/verdict"
 )
 
 // Totals is what the runs of one test have shown so far.

@@ -18,12 +18,12 @@ import (
 	"trial/sim/linux/exits"
 	"trial/sim/report"
 	"trial/sim/report/explain"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
 	"trial/sim/service/overview"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
+	"trial/sim/verdict"
 )
 
 // Outcome is the result of one run.

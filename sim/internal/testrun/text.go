@@ -17,8 +17,8 @@ import (
 	"trial/sim/cluster/run"
 	"trial/sim/report"
 	"trial/sim/report/explain"
-	"trial/sim/report/verdict"
 	"trial/sim/service/promise"
+	"trial/sim/verdict"
 )
 
 // EngineLimits returns the lines that say what a run on another engine does not show.

@@ -21,7 +21,7 @@ import (
 	"trial/sim/internal/process"
 	"trial/sim/internal/testrun"
 	"trial/sim/internal/usercode"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 var (

@@ -9,7 +9,7 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // Exit is the end of a program that Trial has not killed, or a report of its race detector.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 func TestExitsAreCountedByErrorAndLine(t *testing.T) {

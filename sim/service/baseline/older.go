@@ -7,9 +7,9 @@ import (
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
 	"trial/sim/linux/exits"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/identity"
+	"trial/sim/verdict"
 )
 
 // version returns the service.Version that wrote an entry.

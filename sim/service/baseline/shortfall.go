@@ -2,8 +2,8 @@ package baseline
 
 import (
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service/identity"
+	"trial/sim/verdict"
 )
 
 // Incomplete is the kind of an entry that accepts a shortfall.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // Status says how a promise was checked in a round. JSON has its values.

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/report/verdict"
 	"trial/sim/service/coverage"
+	"trial/sim/verdict"
 )
 
 type failure struct{}

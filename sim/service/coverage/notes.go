@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
+	"trial/sim/verdict"
 )
 
 // Notes keeps the notes of runs, each with the first run that has had it.

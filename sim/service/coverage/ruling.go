@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // Promise names a promise. Its values must be comparable, and equal ones are the same promise.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // LeaveOut adds something that was asked for and not tried. The texts of one subject may differ in numbers, so the first one stays.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-containerregistry/pkg/name"
 
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // identity has the digests that prove an image to be the same as an engine's copy. A tag proves nothing: the engine may have a new

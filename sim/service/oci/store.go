@@ -23,7 +23,7 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 
 	"trial/sim/linux/supervisor"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // Image is an unpacked image.

@@ -11,7 +11,7 @@ import (
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
 	"trial/sim/cluster/run"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // OldRequests names the requests for which Trial's brokers closed the connections of a service, or returns false. The client gets no

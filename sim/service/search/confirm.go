@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // Confirmed runs an attempt, and repeats a failure that short waits or spares may have caused. Several goroutines may call it.

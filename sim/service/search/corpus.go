@@ -12,8 +12,8 @@ import (
 	"trial/internal/file/atomicfile"
 	"trial/internal/file/textfile"
 	"trial/internal/text/phrase"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
+	"trial/sim/verdict"
 )
 
 // corpus keeps rounds for later searches. Each file has the faults of one round, as --faults takes them. Its name follows from what

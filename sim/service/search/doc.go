@@ -100,5 +100,5 @@
 //   - Facts contains each failure that no entry accepts and no run refuted, and each required run that didn't finish
 //
 // Not here: which scenarios exist (sim/service), what happens within a run (sim/service/rounds), the verdict
-// (sim/report/verdict).
+// (sim/verdict).
 package search

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"trial/sim/report/verdict"
 	"trial/sim/service"
+	"trial/sim/verdict"
 )
 
 // Tally counts the runs after the situations.

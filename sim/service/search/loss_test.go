@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service/baseline"
+	"trial/sim/verdict"
 )
 
 // Earlier releases wrote the same entry for a loss, whether it was a failure or the warning of an advisory scenario.

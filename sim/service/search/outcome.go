@@ -4,10 +4,10 @@ import (
 	"time"
 
 	"trial/sim/linux/exits"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
 	"trial/sim/service/promise"
+	"trial/sim/verdict"
 )
 
 // Result is that of one run.

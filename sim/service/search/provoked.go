@@ -2,9 +2,9 @@ package search
 
 import (
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/known"
+	"trial/sim/verdict"
 )
 
 // isProvoked reports whether a run failed only by the library bug that its situation always triggers. A warning would fail the

@@ -13,10 +13,10 @@ import (
 
 	"trial/clock"
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
 	"trial/sim/testkit/sweep"
+	"trial/sim/verdict"
 )
 
 func listOf(words ...string) []string {

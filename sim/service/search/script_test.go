@@ -11,10 +11,10 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/sim/linux/exits"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
 	"trial/sim/service/promise"
+	"trial/sim/verdict"
 )
 
 // habit is how a scripted service behaves in the runs of one name.

@@ -7,8 +7,8 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/sim/linux/exits"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
+	"trial/sim/verdict"
 )
 
 // Search runs a plan. The caller sets the first three fields, calls Run, and reads the others.

@@ -10,10 +10,10 @@ import (
 
 	"trial/faults"
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
 	"trial/sim/service/promise"
+	"trial/sim/verdict"
 )
 
 const afterCommit = "app: kill after commit"

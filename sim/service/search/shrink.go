@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/ledger"
+	"trial/sim/verdict"
 )
 
 // Shrink returns the run with the fewest faults that shows the mistake of a failed one. It has the details for a report.

@@ -3,8 +3,8 @@ package search
 import (
 	"testing"
 
-	"trial/sim/report/verdict"
 	"trial/sim/service"
+	"trial/sim/verdict"
 )
 
 func TestAKeptFailureThatNeedsShortTCPTimeoutsStillFails(t *testing.T) {

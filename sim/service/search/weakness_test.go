@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"trial/engine/kafka/weakness"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
+	"trial/sim/verdict"
 )
 
 // unlucky is a correct service whose lost records are inside the range of a weakness.

@@ -8,9 +8,9 @@ import (
 	"trial/faults"
 	"trial/faults/catalog"
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/known"
+	"trial/sim/verdict"
 )
 
 // wideCheck has the run of the wide cluster without faults. It is made when the first situation needs it.

@@ -11,9 +11,9 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
+	"trial/sim/verdict"
 )
 
 // windowed returns a service whose runs have windows of some kinds. Their times depend on all other faults, and on spares. A kill at

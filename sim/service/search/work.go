@@ -8,8 +8,8 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
+	"trial/sim/verdict"
 )
 
 // ErrBudget is the cause of a context whose time has ended. The search then has a verdict if its least work is done.

@@ -6,9 +6,9 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/sim/linux/exits"
-	"trial/sim/report/verdict"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
+	"trial/sim/verdict"
 )
 
 func (r Run) audit() promise.Audit {

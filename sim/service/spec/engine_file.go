@@ -12,7 +12,7 @@ import (
 	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/linux"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // ReadEngine reads the keys that the description of an engine shares with the file of a trial. It gets the images.

@@ -16,10 +16,10 @@ import (
 	"trial/internal/text/secret"
 	"trial/sim/cluster/plan"
 	"trial/sim/linux"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/project"
 	"trial/sim/service/promise"
+	"trial/sim/verdict"
 )
 
 // Spec describes a trial. It comes from flags or from a file, and Complete checks it and adds the defaults.

@@ -7,9 +7,9 @@ import (
 
 	"trial/checks"
 	"trial/sim/cluster/run"
-	"trial/sim/report/verdict"
 	"trial/sim/service/known"
 	"trial/sim/service/promise"
+	"trial/sim/verdict"
 	"trial/try/internal/ruling"
 )
 

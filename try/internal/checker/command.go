@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/ruling"
 )
 

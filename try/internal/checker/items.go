@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/sim/report/verdict"
 	"trial/sim/service/formula"
 	"trial/sim/service/ledger"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 )
 
 // Meets reports whether a record meets a condition of a promise, which may be nil.

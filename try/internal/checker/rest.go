@@ -4,10 +4,10 @@ import (
 	"time"
 
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service/coverage"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/ruling"
 )
 

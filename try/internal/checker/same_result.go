@@ -9,12 +9,12 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
-	"trial/sim/report/verdict"
 	"trial/sim/service/compare"
 	"trial/sim/service/coverage"
 	"trial/sim/service/identity"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/ruling"
 )
 

@@ -11,13 +11,13 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
-	"trial/sim/report/verdict"
 	"trial/sim/service/compare"
 	"trial/sim/service/coverage"
 	"trial/sim/service/formula"
 	"trial/sim/service/identity"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/ruling"
 )
 

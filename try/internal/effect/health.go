@@ -3,8 +3,8 @@ package effect
 import (
 	"time"
 
-	"trial/sim/report/verdict"
 	"trial/sim/service/promise"
+	"trial/sim/verdict"
 	"trial/try/internal/ruling"
 )
 

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service/promise"
 	"trial/sim/service/sequence"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/checker"
 	"trial/try/internal/load"
 	"trial/try/internal/ruling"

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service/promise"
+	"trial/sim/verdict"
 )
 
 // noteFirst keeps the first effect of each record before the faults. The log has only the rows of the latest query.

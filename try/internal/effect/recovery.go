@@ -10,11 +10,11 @@ import (
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
 	"trial/sim/linux"
-	"trial/sim/report/verdict"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 	"trial/sim/service/sequence"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )

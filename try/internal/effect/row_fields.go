@@ -11,9 +11,9 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
-	"trial/sim/report/verdict"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/ruling"
 )
 

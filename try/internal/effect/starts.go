@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"trial/sim/linux"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/checker"
 	"trial/try/internal/load"
 )

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/stores"
 	"trial/try/internal/world"
 )

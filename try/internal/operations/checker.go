@@ -13,11 +13,11 @@ import (
 	"trial/internal/data/xslices"
 	"trial/internal/file/input"
 	"trial/sim/linux"
-	"trial/sim/report/verdict"
 	"trial/sim/service/coverage"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
+	"trial/sim/verdict"
 )
 
 // A history can be linearizable only because it shows too little. The gaps here say what it lacks. One that is Closed in any run is not

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // A store may recover only in part: it never accepts a cas again, one key stays unavailable, or one instance refuses all writes.

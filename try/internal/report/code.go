@@ -12,8 +12,8 @@ import (
 	"trial/internal/text/escape"
 	"trial/internal/text/phrase"
 	"trial/sim/linux"
-	"trial/sim/report/verdict"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 )
 
 // Code says which parts of the user's code have run in any run of a trial. It counts the files that programs have loaded.

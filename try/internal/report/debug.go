@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"trial/sim/report/verdict"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/debugger"
 )
 

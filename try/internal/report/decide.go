@@ -7,11 +7,11 @@ import (
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
 	"trial/sim/report"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/coverage"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 )
 
 // LeaveUndone says that a part of the least work has not run to its end, so runs that have passed give no verdict. The text is a

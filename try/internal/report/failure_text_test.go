@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/causes"
 	"trial/sim/service/promise"
+	"trial/sim/verdict"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/report/verdict"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 )
 
 func TestADoubtAboutAnImageMakesAPassIncomplete(t *testing.T) {

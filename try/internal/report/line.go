@@ -10,9 +10,9 @@ import (
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
 	"trial/internal/text/secret"
-	"trial/sim/report/verdict"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/look"
 )
 

@@ -13,12 +13,12 @@ import (
 	"trial/sim/linux"
 	"trial/sim/linux/exits"
 	"trial/sim/report"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
 	"trial/sim/service/overview"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
+	"trial/sim/verdict"
 )
 
 // Merge returns the report of a whole trial from those of its shards, as JSON has them. problems are sentences about shards that are

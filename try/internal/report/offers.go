@@ -10,10 +10,10 @@ import (
 	"trial/internal/data/xslices"
 	"trial/internal/text/escape"
 	"trial/sim/linux/exits"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
 	"trial/sim/service/promise"
+	"trial/sim/verdict"
 )
 
 // Offer has the commands that add a mistake to the file of the trial.

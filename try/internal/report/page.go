@@ -10,10 +10,10 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/sim/report/timeline"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/overview"
 	"trial/sim/service/search"
+	"trial/sim/verdict"
 	"trial/try/internal/outdir"
 )
 

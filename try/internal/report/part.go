@@ -8,11 +8,11 @@ import (
 
 	"trial/sim/linux"
 	"trial/sim/linux/exits"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
 	"trial/sim/service/coverage"
 	"trial/sim/service/digest"
+	"trial/sim/verdict"
 )
 
 // Part identifies a shard.

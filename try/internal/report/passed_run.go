@@ -6,11 +6,11 @@ import (
 
 	"trial/sim/linux"
 	"trial/sim/linux/exits"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/coverage"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
 	"trial/try/internal/result"

@@ -16,9 +16,9 @@ import (
 	"trial/internal/data/xslices"
 	"trial/internal/file/textfile"
 	"trial/sim/linux/supervisor"
-	"trial/sim/report/verdict"
 	"trial/sim/service/digest"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 )
 
 // Record has what a run depended on, so that a replay can say what differs.

@@ -7,10 +7,10 @@ import (
 	"trial/internal/data/xslices"
 	"trial/sim/linux/exits"
 	"trial/sim/report"
-	"trial/sim/report/verdict"
 	"trial/sim/service/identity"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
+	"trial/sim/verdict"
 )
 
 // writeFailed is the code of the notes about a file that Trial could not write.

@@ -11,9 +11,9 @@ import (
 	"trial/sim/linux"
 	"trial/sim/linux/exits"
 	"trial/sim/report"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/sim/verdict"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )

@@ -15,7 +15,6 @@ import (
 	clusterrun "trial/sim/cluster/run"
 	"trial/sim/linux"
 	"trial/sim/linux/exits"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
 	"trial/sim/service/coverage"
@@ -24,6 +23,7 @@ import (
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )

@@ -7,11 +7,11 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/coverage"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
 	"trial/try/internal/look"

@@ -2,9 +2,9 @@ package report
 
 import (
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/coverage"
+	"trial/sim/verdict"
 )
 
 // LeaveOut makes a pass incomplete, because something was asked for and not tried.

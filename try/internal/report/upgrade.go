@@ -9,11 +9,11 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/sim/linux/exits"
-	"trial/sim/report/verdict"
 	"trial/sim/service/baseline"
 	"trial/sim/service/coverage"
 	"trial/sim/service/digest"
 	"trial/sim/service/search"
+	"trial/sim/verdict"
 )
 
 // Upgrade converts the report of a shard that an earlier release wrote. No other code knows of their formats.

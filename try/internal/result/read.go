@@ -9,11 +9,11 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/sim/linux"
-	"trial/sim/report/verdict"
 	"trial/sim/service/compare"
 	"trial/sim/service/ledger"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/stores"
 )
 

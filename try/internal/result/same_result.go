@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service/compare"
 	"trial/sim/service/coverage"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/checker"
 	"trial/try/internal/load"
 	"trial/try/internal/ruling"

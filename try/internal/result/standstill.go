@@ -8,10 +8,10 @@ import (
 
 	"trial/checks/wiretap"
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service/compare"
 	"trial/sim/service/ledger"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/effect"
 )
 

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"slices"
 
-	"trial/sim/report/verdict"
 	"trial/sim/service/rounds"
 	"trial/sim/service/search"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/report"
 )
 

@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"trial/sim/linux"
-	"trial/sim/report/verdict"
 	"trial/sim/service/search"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/report"
 )
 

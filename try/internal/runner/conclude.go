@@ -6,9 +6,9 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/search"
+	"trial/sim/verdict"
 	"trial/try/internal/report"
 )
 

@@ -9,11 +9,11 @@ import (
 
 	"trial/internal/file/input"
 	"trial/internal/text/phrase"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/debugger"
 	"trial/try/internal/report"
 )

@@ -9,11 +9,11 @@ import (
 	"slices"
 
 	"trial/internal/text/phrase"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/digest"
 	"trial/sim/service/search"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/report"
 )
 

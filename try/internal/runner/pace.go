@@ -7,12 +7,12 @@ import (
 
 	"trial/clock"
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 	"trial/sim/service/search"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/ruling"
 )
 

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"sync"
 
-	"trial/sim/report/verdict"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/report"
 )
 

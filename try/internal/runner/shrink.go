@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"trial/internal/data/xslices"
-	"trial/sim/report/verdict"
 	"trial/sim/service/search"
+	"trial/sim/verdict"
 	"trial/try/internal/report"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
+	"trial/sim/verdict"
 	"trial/try/internal/report"
 )
 

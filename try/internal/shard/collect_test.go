@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
+	"trial/sim/verdict"
 	"trial/try/internal/report"
 	"trial/try/internal/shard"
 )

@@ -13,11 +13,11 @@ import (
 	"trial/internal/text/phrase"
 	"trial/sim/linux"
 	"trial/sim/linux/supervisor"
-	"trial/sim/report/verdict"
 	"trial/sim/service/causes"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/ruling"
 )
 

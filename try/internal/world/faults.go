@@ -12,10 +12,10 @@ import (
 	"trial/faults"
 	"trial/internal/data/xslices"
 	"trial/sim/linux"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
+	"trial/sim/verdict"
 )
 
 // SkippedFault is a fault of a run that has not happened, or not as it is written.

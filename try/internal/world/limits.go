@@ -6,8 +6,8 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/sim/linux"
-	"trial/sim/report/verdict"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 )
 
 // passwords returns what may be the password of a machine.

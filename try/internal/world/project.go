@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"trial/sim/linux"
-	"trial/sim/report/verdict"
 	"trial/sim/service/project"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 )
 
 // addProjectNames gives the machines and Trial's own nodes the host names and the published ports of the Compose file.

@@ -8,10 +8,10 @@ import (
 	"trial/internal/data/xslices"
 	"trial/internal/file/input"
 	"trial/sim/linux"
-	"trial/sim/report/verdict"
 	"trial/sim/service/blame"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/checker"
 	"trial/try/internal/ruling"
 )

@@ -9,9 +9,9 @@ import (
 	"trial/internal/data/xslices"
 	"trial/sim/linux"
 	"trial/sim/linux/supervisor"
-	"trial/sim/report/verdict"
 	"trial/sim/service"
 	"trial/sim/service/spec"
+	"trial/sim/verdict"
 	"trial/try/internal/stores"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // The runs that a pass of simrun run or hunt needs on another engine, unless the user gives their number.

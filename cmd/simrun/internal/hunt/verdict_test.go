@@ -12,7 +12,7 @@ import (
 
 	"trial/cmd/simrun/internal/explore"
 	"trial/sim/cluster/run"
-	"trial/sim/report/verdict"
+	"trial/sim/verdict"
 )
 
 // afterRuns returns a hunt that has had some passing runs. Its corpus has the given plans as failures.
