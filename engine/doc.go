@@ -13,7 +13,7 @@
 // A program is an event-driven state machine. The host calls it from one goroutine, one event at a time. The program
 // starts operations by calling the host (Send, Disk, SetTimer and so on), and their results arrive as later events. An
 // incarnation is one lifetime of a program, from Boot until it exits or is killed. docs/guide/own-system.md builds an
-// example, and docs/adr/0001-contract.md explains the design.
+// example, and engine/README.md explains the design.
 //
 // # Invariants
 //

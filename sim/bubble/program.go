@@ -14,6 +14,7 @@ import (
 	"trial/sim/internal/process"
 	"trial/sim/linux"
 	"trial/sim/service/goprogram"
+	"trial/sim/service/known"
 )
 
 // Program is an external program, in any language, that runs on its own machines in virtual time.
@@ -142,7 +143,9 @@ func (d *driver) openPrograms() (err error) {
 		d.tracer = startTracer()
 	}
 	var w *linux.World
-	if d.tracer.do(func() { w, err = linux.Open(d.live, linux.Config{Epoch: d.start, Go: d.watch.outside}) }); err != nil {
+	if d.tracer.do(func() {
+		w, err = linux.Open(d.live, linux.Config{Epoch: d.start, Go: d.watch.outside, StopsAtFirstLoad: known.StopsAtFirstLoad})
+	}); err != nil {
 		return err
 	}
 	d.world, w.OnLine = w, func(m *linux.Machine, l linux.Line) {

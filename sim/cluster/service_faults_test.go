@@ -9,9 +9,10 @@ import (
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/sim/cluster/world"
+	"trial/sim/service"
 )
 
-// The option Services only adds faults. They name services, and are about as many as the other faults.
+// DrawInto only adds faults. They name services, and are about as many as the other faults.
 func TestFaultsForServicesAreAdded(t *testing.T) {
 	ofServices, others := 0, 0
 	seen := map[faults.Action]int{}
@@ -22,11 +23,9 @@ func TestFaultsForServicesAreAdded(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		o.Services = true
-		p, err := Draw(seed, o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		p := was
+		p.Faults = slices.Clone(was.Faults)
+		service.DrawInto(&p, service.AllFaults)
 		p.Faults = slices.DeleteFunc(p.Faults, func(f faults.Fault) bool {
 			ts := slices.Concat(f.Left, f.Right)
 			isService := func(x faults.Target) bool { return x.Node == faults.Service }
@@ -52,7 +51,7 @@ func TestFaultsForServicesAreAdded(t *testing.T) {
 			}
 		}
 		if p.String() != was.String() {
-			t.Fatalf("seed %d: the option changed other parts of the plan:\n%s\ninstead of\n%s", seed, &p, &was)
+			t.Fatalf("seed %d: DrawInto changed other parts of the plan:\n%s\ninstead of\n%s", seed, &p, &was)
 		}
 	}
 	if ofServices < others/2 || ofServices > 2*others {

@@ -10,7 +10,6 @@ import (
 	"trial/engine/kafka/view"
 	"trial/internal/kafka/wire"
 	"trial/sim/cluster/run"
-	"trial/sim/service/known"
 )
 
 // The first lookup of a group creates the topic of the offsets. For some milliseconds, brokers then name a coordinator that still
@@ -23,11 +22,16 @@ const offsetsTopic = "__consumer_offsets"
 type firstLoad struct {
 	loaded map[int32]bool
 	done   bool
+	stops  func(wiretap.Use) bool
 }
 
 // watchCoordinators follows Trial's own brokers. Those of other engines report nothing.
-func (w *World) watchCoordinators() {
+func (w *World) watchCoordinators(stops func(wiretap.Use) bool) {
+	if stops == nil {
+		return
+	}
 	stage, f := w.live.Stage(), &w.firstLoad
+	f.stops = stops
 	f.loaded, f.done = map[int32]bool{}, run.EngineOf(stage) != nil || stage.Partitions(offsetsTopic) > 0
 	run.BorrowFacts(stage, func(_ clock.Instant, _ string, fact engine.Fact) {
 		if state, ok := fact.(view.GroupCoordinatorState); ok && !f.done {
@@ -48,7 +52,7 @@ func (w *World) withoutEarlyCoordinator(machine string, x *wiretap.Exchange[stru
 	if _, faults := w.live.Changes(); !isLookup || faults > 0 || x.Request.(*kmsg.FindCoordinatorRequest).CoordinatorType != ofGroup {
 		return frame
 	}
-	if !known.StopsAtFirstLoad(w.tap.UseOf(machine)) {
+	if !w.firstLoad.stops(w.tap.UseOf(machine)) {
 		return frame
 	}
 	found := resp.Host != ""

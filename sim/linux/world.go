@@ -33,6 +33,8 @@ type Config struct {
 	Shortcuts Shortcuts
 	// Within, unless it is zero, is the shortest time in which the caller expects work to be done.
 	Within time.Duration
+	// StopsAtFirstLoad, unless it is nil, reports whether a client does not recover if it asks a coordinator that is still loading.
+	StopsAtFirstLoad func(wiretap.Use) bool
 	// Debugger, unless it is nil, attends the run in virtual time.
 	Debugger Debugger
 	// Go runs a function in a goroutine that has real time. The default is the go statement.
@@ -152,7 +154,7 @@ type computer interface {
 func Open(live *run.Live, cfg Config) (w *World, err error) {
 	w = newWorld(live)
 	w.users, w.debugger, w.inherited, w.paths = cfg.Users, cfg.Debugger, cfg.Inherited, cfg.Paths
-	w.watchCoordinators()
+	w.watchCoordinators(cfg.StopsAtFirstLoad)
 	if cfg.Go == nil {
 		cfg.Go = func(f func()) { go f() }
 	}

@@ -8,12 +8,15 @@ import (
 	"strings"
 )
 
-// Deterministic are the packages whose code runs in simulations. A goroutine, a clock or an
+// deterministic are the packages whose code runs in simulations. A goroutine, a clock or an
 // unordered map there would make seeds impossible to replay.
-var Deterministic = []string{
+var deterministic = []string{
 	"clock", "clock/virtual", "engine", "sim/testkit/echo", "engine/kafka/...", "client/...", "net/simnet", "disk/ext4", "disk/simdisk", "faults/...",
 	"checks", "checks/...", "sim", "sim/climate", "sim/inject", "sim/cluster/...", "sim/brokers/internal/observe", "sim/service", "sim/trialrun", "internal/data/linsearch", "internal/kafka/record", "internal/kafka/record/codec", "internal/kafka/wire", "internal/must", "internal/kafka/javahash", "internal/mutant", "cmd/simrun/internal/explore",
 }
+
+// isDeterministic excludes wiretap, which also decodes the traffic of processes that run in real time.
+func isDeterministic(pkg string) bool { return under(pkg, deterministic...) && pkg != "checks/wiretap" }
 
 // floats are the packages that may use floating-point numbers: their results must be equal to those of
 // Kafka, which uses them, too. A product that is added to something must be converted to float64 first,
@@ -61,7 +64,7 @@ var allowedImports = []allowedImport{
 
 // suites are the packages that may import testing outside of test files: they have tests for other
 // packages to run.
-var suites = []string{"try", "sim/testkit/...", "tests/...", "tools/storedplans", "tools/release/releasetest", "sim/simtest", "sim/simtest/gen", "sim/internal/property", "sim/internal/testrun", "sim/internal/child", "sim/internal/driver", "sim/testhost", "sim/bubble", "sim/internal/gotest", "sim/trialtest/..."}
+var suites = []string{"try", "sim/testkit/...", "disk/internal/disktest", "tests/...", "tools/storedplans", "tools/release/releasetest", "sim/simtest", "sim/simtest/gen", "sim/internal/property", "sim/internal/testrun", "sim/internal/child", "sim/internal/driver", "sim/testhost", "sim/bubble", "sim/internal/gotest", "sim/trialtest/..."}
 
 // Banned reports code that would break determinism.
 func (t *Tree) Banned() []string {
@@ -73,7 +76,7 @@ func (t *Tree) Banned() []string {
 		if !under(f.Pkg, suites...) {
 			bad = append(bad, t.importsTesting(f)...)
 		}
-		if !under(f.Pkg, Deterministic...) {
+		if !isDeterministic(f.Pkg) {
 			continue
 		}
 		for _, im := range f.AST.Imports {

@@ -12,9 +12,6 @@ import (
 	"strings"
 )
 
-// mapOfPackages is the document that lists the packages, alone or in groups such as `checks/...`.
-const mapOfPackages = "docs/inside/architecture.md"
-
 // builtCommand is in a clone after the first command of the README.
 const builtCommand = "./simrun"
 
@@ -44,8 +41,7 @@ func (t *Tree) pages() ([]string, error) {
 }
 
 // Documents reports files, headings, directories, packages and exported names (such as `sim.World`) that
-// README.md and the documents below docs mention, and that do not exist. It also reports packages
-// that are missing in the map of packages, except for internal directories below a package.
+// README.md and the documents below docs mention, and that do not exist.
 func (t *Tree) Documents() ([]string, error) {
 	docs, err := t.pages()
 	if err != nil {
@@ -62,9 +58,6 @@ func (t *Tree) Documents() ([]string, error) {
 			for _, why := range t.unknown(doc, line, exported) {
 				bad = append(bad, doc+":"+strconv.Itoa(i+1)+": "+why)
 			}
-		}
-		if doc == mapOfPackages {
-			bad = append(bad, t.unlisted(string(text))...)
 		}
 	}
 	return bad, nil
@@ -144,25 +137,6 @@ func anchors(page string) []string {
 func (t *Tree) has(rel string) bool {
 	_, err := os.Stat(filepath.Join(t.Root, rel))
 	return err == nil && !t.ignores(rel)
-}
-
-// unlisted reports the packages that the map of packages does not have in backticks, alone or in a group.
-func (t *Tree) unlisted(text string) []string {
-	var bad, seen []string
-	for _, f := range t.Files {
-		if f.Test || slices.Contains(seen, f.Pkg) || strings.Contains(f.Pkg, "/internal/") {
-			continue
-		}
-		seen = append(seen, f.Pkg)
-		listed := strings.Contains(text, "`"+f.Pkg+"`")
-		for group := f.Pkg; group != "." && !listed; group = path.Dir(group) {
-			listed = strings.Contains(text, "`"+group+"/...`")
-		}
-		if !listed {
-			bad = append(bad, mapOfPackages+": package `"+f.Pkg+"` is not listed")
-		}
-	}
-	return bad
 }
 
 // exported returns the exported names of this module's packages.

@@ -12,11 +12,15 @@ import (
 // module needs. They may show internal types.
 var insides = []string{"engine/kafka/control/...", "engine/kafka/plog", "engine/kafka/coord", "checks/all", "checks/responses", "try/command"}
 
+// features are no part of the supported API, although commands and suites must be able to import them.
+var features = []string{"sim/brokers/...", "sim/detruntime", "sim/kafkadist", "sim/lessons/...", "sim/linux/...", "sim/page", "sim/report/...",
+	"sim/service/...", "sim/testkit/...", "sim/verdict", "host/clientfile", "host/configfile", "host/kafkaenv", "checks/wiretap", "engine/timers"}
+
 // tapOf gives the tap of a run to sim/bubble and sim/simtest. It is a function so that no type for users shows the tap.
 var tapOf = Module + "/sim/cluster/run.TapOf"
 
 // Exposed reports exported functions, methods, fields and types of public packages whose signatures
-// contain a type of an internal package. Another module could call them, but not name the types of
+// contain a type of an internal package. Another module could call them, but should not name the types of
 // their arguments and results.
 func Exposed(root string) ([]string, error) {
 	pkgs, err := typed(root)
@@ -44,7 +48,8 @@ func Exposed(root string) ([]string, error) {
 }
 
 func isInternal(path string) bool {
-	return strings.HasPrefix(path, Module+"/") && strings.Contains("/"+path+"/", "/internal/")
+	own, isOwn := strings.CutPrefix(path, Module+"/")
+	return isOwn && (strings.Contains("/"+own+"/", "/internal/") || under(own, features...))
 }
 
 // exposure checks the exported names of one package.
@@ -128,5 +133,5 @@ func (x *exposure) name(o types.Object, name string, t *types.TypeName) {
 		}
 	}
 	x.bad = append(x.bad, p.Filename+":"+strconv.Itoa(p.Line)+": "+strings.TrimPrefix(name, Module+"/")+" shows the internal type "+t.Pkg().Path()+"."+t.Name()+
-		": another module cannot write it down")
+		": users should not need its name")
 }

@@ -5,10 +5,7 @@ import (
 	"go/types"
 )
 
-const (
-	kerrPackage  = "github.com/twmb/franz-go/pkg/kerr"
-	xkerrPackage = "internal/kafka/xkerr"
-)
+const xkerrPackage = "internal/kafka/xkerr"
 
 // NewKerr reports the uses of package kerr that do not compile with franz-go 1.18, or that have another result there.
 func (t *Tree) NewKerr() (bad []string) {

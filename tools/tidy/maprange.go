@@ -40,7 +40,7 @@ func MapRanges(root string) ([]string, error) {
 		for _, e := range p.Errors {
 			bad = append(bad, e.Error())
 		}
-		if !under(strings.TrimPrefix(p.PkgPath, Module+"/"), Deterministic...) {
+		if !isDeterministic(strings.TrimPrefix(p.PkgPath, Module+"/")) {
 			continue
 		}
 		for _, f := range p.Syntax {

@@ -104,24 +104,23 @@ func Now() int64 {
 	write("CHANGELOG.md", "")
 	write("docs/reference/go.md", "\n## The supported API\n\n| `clock` | all |\n")
 	write("README.md", "[a](docs/gone.md) and `faults/gone.go` and `faults.Gone` and `faults.Now`, [docs](docs)\n\n    go run ./cmd/gone\n")
-	write("docs/inside/architecture.md", "`faults`, `engine/...`, `sim/...`, `net`, `clock`, `internal/...`\n")
 	tree := load(t, dir)
 	docs, err := tree.Documents()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(docs) != 5 {
-		t.Errorf("%d reports about documents, want 5", len(docs))
+	if len(docs) != 4 {
+		t.Errorf("%d reports about documents, want 4", len(docs))
 	}
 	for name, c := range map[string]struct {
 		got  []string
 		want []string
 	}{
-		"imports":   {tree.Imports(), []string{"must not import trial/engine/kafka", "no import rule covers package stray"}},
+		"imports":   {tree.Imports(), []string{"must not import trial/engine/kafka", "stray is in no layer"}},
 		"banned":    {tree.Banned(), []string{"import of time", "go statement", "channel:", "channel send", "float literal", "%p", "package variable count changes", "import of runtime", "import of testing"}},
 		"docs":      {tree.Docs(), []string{"faults: no package doc", "exported Now has no doc comment", "net: the first line", "clock: the first line"}},
 		"sizes":     {tree.Sizes(), []string{"one concept a file", "long has"}},
-		"documents": {docs, []string{"link to docs/gone.md", "`faults/gone.go`", "`faults.Gone`", "./cmd/gone", "package `stray` is not listed"}},
+		"documents": {docs, []string{"link to docs/gone.md", "`faults/gone.go`", "`faults.Gone`", "./cmd/gone"}},
 		"kerr":      {tree.NewKerr(), []string{"use xkerr.New"}},
 	} {
 		all := strings.Join(c.got, "\n")

@@ -16,7 +16,6 @@ import (
 	"trial/internal/mutant"
 	"trial/sim/climate"
 	"trial/sim/cluster/plan"
-	"trial/sim/service"
 )
 
 // holdNames returns the request classes for hold faults: those that are sent all the time. With transaction.version=1 only requests
@@ -127,8 +126,8 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	drawLastFeatures(&p, sc, &o)
 	drawLastConfigs(&p, sc, &o)
 	fitLossless(&p, sc, &o)
-	if o.Services {
-		service.DrawInto(&p, service.AllFaults)
+	if o.AddFaults != nil {
+		o.AddFaults(&p)
 	}
 	return p, checkRoom(&p)
 }

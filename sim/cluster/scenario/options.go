@@ -22,9 +22,8 @@ type Options struct {
 	Topics []plan.Topic
 	// NoClients omits the generated clients. It is for a Stage whose caller starts its own clients.
 	NoClients bool
-	// Services adds faults for the machines that run services of the user, in every scenario. The rest
-	// of the plan stays the same.
-	Services bool
+	// AddFaults, unless it is nil, adds faults to the generated plan, such as those for the user's services.
+	AddFaults func(*plan.Plan)
 	// Engine, if not nil, runs the brokers. A generated plan has only what it can run.
 	Engine *plan.Engine
 
@@ -50,8 +49,8 @@ func fixTopicConfigs(p *plan.Plan, topics []plan.Topic) {
 // Override applies the options Mode, For, Set, Acks, Mutant and Engine to an existing plan, as Draw does.
 // It rejects the other options, because they only affect how a plan is generated.
 func Override(p *plan.Plan, o Options) error {
-	if o.Scenario != "" || o.Brokers != 0 || len(o.Topics) > 0 || o.NoClients || o.Services {
-		return fmt.Errorf("scenario, brokers, topics, clients and services of an existing plan cannot be changed by options; edit the plan")
+	if o.Scenario != "" || o.Brokers != 0 || len(o.Topics) > 0 || o.NoClients || o.AddFaults != nil {
+		return fmt.Errorf("scenario, brokers, topics and clients of an existing plan cannot be changed by options; edit the plan")
 	}
 	p.Mode, p.For, p.Mutant = cmp.Or(o.Mode, p.Mode), cmp.Or(o.For, p.For), cmp.Or(o.Mutant, p.Mutant)
 	if o.Engine != nil {

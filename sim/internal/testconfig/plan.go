@@ -79,8 +79,10 @@ func (c Config) Cluster() rounds.Cluster {
 	x := rounds.Cluster{Random: c.HasRandomConfigs(), Defaults: map[string]string{}}
 	x.Options = cluster.Options{
 		Brokers: int32(c.Brokers), For: c.FaultPhase(), Mutant: c.Mutant, Set: Settings(c.Set),
-		Services: c.Live && c.Faults.Kind() == service.AllFaults,
-		Topics:   xslices.Map(c.Topics, c.TopicOf),
+		Topics: xslices.Map(c.Topics, c.TopicOf),
+	}
+	if c.Live && c.Faults.Kind() == service.AllFaults {
+		x.Options.AddFaults = func(p *plan.Plan) { service.DrawInto(p, service.AllFaults) }
 	}
 	if c.Faults == NoFaults || c.Faults.SparesBrokers() {
 		x.Scenario = "calm"

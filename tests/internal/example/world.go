@@ -12,6 +12,7 @@ import (
 	"trial/sim/cluster/scenario"
 	"trial/sim/linux"
 	"trial/sim/linux/supervisor"
+	"trial/sim/service/known"
 	"trial/sim/service/rounds"
 	"trial/tests/internal/suite"
 )
@@ -25,7 +26,7 @@ func OpenWorld(b *supervisor.Branch) (*linux.World, *run.Live) {
 	Must(0, err)
 	live := Must(run.OpenLive(p, run.RunOptions{}, 1e12))
 	Must(0, live.Advance(clock.Instant(time.Second)))
-	return Must(linux.Open(live, linux.Config{Epoch: time.Unix(1e9, 0), Patience: time.Minute, Branch: b})), live
+	return Must(linux.Open(live, linux.Config{Epoch: time.Unix(1e9, 0), Patience: time.Minute, Branch: b, StopsAtFirstLoad: known.StopsAtFirstLoad})), live
 }
 
 // Python returns the path of the interpreter. python3 may be a slow script that chooses a version.

@@ -18,6 +18,7 @@ import (
 	"trial/sim/linux/supervisor"
 	"trial/sim/report/recording"
 	"trial/sim/service/formats"
+	"trial/sim/service/known"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 	"trial/sim/service/spec"
@@ -45,7 +46,7 @@ type Config struct {
 	Detour        *Detour            // nil if there is none, or if it was taken
 	Trace         func(supervisor.Event)
 	Debugger      linux.Debugger // nil without one
-	Unwatched     bool             // no agent watches the code of the services
+	Unwatched     bool           // no agent watches the code of the services
 }
 
 // World is the cluster and the programs of one run.
@@ -166,7 +167,7 @@ func (w *World) Open(host Host) (err error) {
 
 func (w *World) programsConfig() linux.Config {
 	c := linux.Config{Users: w.Spec.Users, Epoch: w.Epoch, RealTime: w.RealTime, Patience: w.Patience, Hidden: w.Hidden, Trace: w.Trace, Branch: w.Branch,
-		Shortcuts: linux.AllShortcuts, Debugger: w.Debugger, Inherited: w.Spec.Inherited()}
+		Shortcuts: linux.AllShortcuts, Debugger: w.Debugger, Inherited: w.Spec.Inherited(), StopsAtFirstLoad: known.StopsAtFirstLoad}
 	if !w.RealPaths && !w.RealTime {
 		c.Paths = w.Spec.FixedPaths()
 	}
