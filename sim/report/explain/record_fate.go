@@ -15,7 +15,7 @@ import (
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/service/ledger"
+	"trial/sim/report/recording"
 )
 
 // replicated tells when the record was committed, and how it was lost.
@@ -27,15 +27,15 @@ func (l *life) replicated() {
 	fate := l.inBrokers()
 	for _, e := range fate.Steps {
 		switch at, node := clock.Instant(e.At), brokerID(e.Node); {
-		case e.Kind == ledger.Elected && e.Offset <= l.Offset:
+		case e.Kind == recording.Elected && e.Offset <= l.Offset:
 			l.electedWithout(at, node, e.Epoch, fmt.Sprintf("Its log ended at offset %d, so it did not have the record", e.Offset))
-		case e.Kind == ledger.Elected:
+		case e.Kind == recording.Elected:
 			l.electedWithout(at, node, e.Epoch, fmt.Sprintf("Its log had another record at offset %d", l.Offset))
-		case e.Kind == ledger.Truncated:
+		case e.Kind == recording.Truncated:
 			l.tell(7, at, node, "n%d truncated its log to offset %d, which deleted the record", node, e.Offset)
-		case e.Kind == ledger.Recovered:
+		case e.Kind == recording.Recovered:
 			l.openedWithout(at, node, e.Offset)
-		case e.Kind == ledger.Deleted:
+		case e.Kind == recording.Deleted:
 			l.deleted, l.deletedAt = true, at
 			l.tell(8, at, node, "n%d deleted the records below offset %d (retention or DeleteRecords)", node, e.Offset)
 		}
@@ -54,14 +54,14 @@ func (l *life) replicated() {
 }
 
 // inBrokers returns what the brokers did with the record.
-func (l *life) inBrokers() ledger.Fate {
+func (l *life) inBrokers() recording.Fate {
 	in, added := wiretap.Partition{Topic: l.part.topic, Number: int(l.part.number)}, time.Duration(l.added)
-	var events []ledger.BrokerEvent
+	var events []recording.BrokerEvent
 	for _, x := range l.partition() {
-		events = append(events, ledger.BrokerEventOf(time.Duration(x.At), plan.NodeName(x.Node), x.Fact))
+		events = append(events, recording.BrokerEventOf(time.Duration(x.At), plan.NodeName(x.Node), x.Fact))
 	}
 	isGone := l.r.Plan.Engine == nil && l.lost()
-	return ledger.FateOf(events, ledger.Append{In: in, Offset: l.Offset, Leader: fmt.Sprint("n", l.leader), At: added, Since: added, Epoch: l.epoch,
+	return recording.FateOf(events, recording.Placement{In: in, Offset: l.Offset, Leader: fmt.Sprint("n", l.leader), At: added, Since: added, Epoch: l.epoch,
 		IsGone: func(time.Duration) bool { return isGone }})
 }
 

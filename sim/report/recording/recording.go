@@ -1,6 +1,6 @@
 // Package recording (internal) keeps in memory what happened in a run: facts of the brokers, what clients
 // observed, faults and log lines. Explanations, timelines and lessons are made from it. [Facts] has queries for single events, and
-// an [Index] says what became of each record.
+// an [Index] says what became of each record. Tests of services keep only a [Digest], unless they repeat a failure.
 //
 // # Invariants
 //

@@ -8,6 +8,7 @@ import (
 	"trial/checks"
 	"trial/faults"
 	"trial/internal/data/xslices"
+	"trial/sim/report/recording"
 	"trial/sim/service/ledger"
 )
 
@@ -15,10 +16,10 @@ import (
 func (t *lossRules) removal(x *ledger.Removal) Claim {
 	r, send := x.Record, t.sent(x.Record)
 	if x.Deletion != nil {
-		return claim(Deleted, Proof{"send": send, "deletion": t.add(x.Deletion.Event()).wrong("")})
+		return claim(Deleted, Proof{"send": send, "deletion": t.add(ledger.OfBroker(*x.Deletion)).wrong("")})
 	}
 	e := x.Election
-	election := t.add(e.Event()).saying(either(e.Offset <= r.Offset, "elected-without", "elected-with-another"), fmt.Sprint(r.Offset))
+	election := t.add(ledger.OfBroker(*e)).saying(either(e.Offset <= r.Offset, "elected-without", "elected-with-another"), fmt.Sprint(r.Offset))
 	why := claim(BrokerLoss, Proof{"record": noteRecord(r), "writer": noteMachine(x.Writer), "election": election}).as(either(e.Node == x.Writer, "lost-by-same-leader", ""))
 	t.hit(x.Writer, min(r.Send().At, e.At)-ledger.Recently, e.At)
 	for _, f := range t.Faults { // these can remove records from the log of the new leader
@@ -27,7 +28,7 @@ func (t *lossRules) removal(x *ledger.Removal) Claim {
 		}
 	}
 	if x.Shrunk != nil {
-		t.add(x.Shrunk.Event()).minor()
+		t.add(ledger.OfBroker(*x.Shrunk)).minor()
 	}
 	if x.Got != nil && r.Topic != t.Output {
 		t.fetched(x.Got)
@@ -35,8 +36,8 @@ func (t *lossRules) removal(x *ledger.Removal) Claim {
 		t.ended(x.Got.Machine, x.Got.At)
 	}
 	for _, step := range x.Steps {
-		if step.Kind == ledger.Truncated {
-			t.add(step.Event())
+		if step.Kind == recording.Truncated {
+			t.add(ledger.OfBroker(step))
 		}
 	}
 	if x.IsUnreplicated() {
@@ -76,8 +77,8 @@ func (t *timeline) allowed(at time.Duration, x *checks.Loss) *Entry {
 func (t *lossRules) notInLog() Claim {
 	r, over := t.x.Record, t.x.ReadPast
 	why := claim(NotInLog, Proof{"send": t.sent(r), "read": t.add(over.As(ledger.NotInLog).WithOffset(r.Offset)).wrong("")})
-	isCompacted := slices.ContainsFunc(t.Deletions, func(d ledger.Deletion) bool {
-		return d.Compaction && d.At <= over.At && d.Partition == r.In() && r.Offset < d.Below
+	isCompacted := slices.ContainsFunc(t.Deletions, func(d recording.BrokerEvent) bool {
+		return d.Kind == recording.Compacted && d.At <= over.At && d.In == r.In() && r.Offset < d.Offset
 	})
 	newer := xslices.Find(t.Sends, func(x *ledger.Record) bool { return ledger.IsBelow(r, *x) && x.Key == r.Key && x.Send().At < over.At })
 	if isCompacted && newer != nil {
@@ -88,7 +89,7 @@ func (t *lossRules) notInLog() Claim {
 
 // lostTail adds an election that cut off records which the group had read.
 func (t *timeline) lostTail(x *ledger.LostTail, wording string) Proof {
-	return Proof{"read": t.add(x.ReadUpTo.As(ledger.ReadUpTo)), "election": t.add(x.Election.Event()).as(wording)}
+	return Proof{"read": t.add(x.ReadUpTo.As(ledger.ReadUpTo)), "election": t.add(ledger.OfBroker(x.Election)).as(wording)}
 }
 
 // lostCommit explains how the brokers lost a confirmed commit.
@@ -114,7 +115,7 @@ func (t *lossRules) reusedOutputOffset() Claim {
 				t.sent(*old).as("of-another-record")
 				t.adviseReplicas(out)
 				t.IsWritten = true
-				return claim(BrokerLoss, Proof{"election": t.add(e.Event()).as("offsets-reused")}).as("output-offset-reused")
+				return claim(BrokerLoss, Proof{"election": t.add(ledger.OfBroker(e)).as("offsets-reused")}).as("output-offset-reused")
 			}
 		}
 	}

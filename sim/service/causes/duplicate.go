@@ -240,7 +240,7 @@ func (t *timeline) whyRedelivered(d *ledger.Redelivery, start ledger.Event, proo
 	}
 	if expiry := t.OffsetExpiry(tried.In, tried.Done); !x.Uncommitted && expiry != nil && expiry.At <= x.Known {
 		resumed()
-		proof["expiry"] = t.add(expiry.Event())
+		proof["expiry"] = t.add(ledger.OfBroker(*expiry))
 		return claim(OffsetExpired, proof)
 	}
 	commit := t.add(tried.As(ledger.Committed))

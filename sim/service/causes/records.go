@@ -7,6 +7,7 @@ import (
 	"trial/checks/history"
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
+	"trial/sim/report/recording"
 	"trial/sim/service/ledger"
 )
 
@@ -184,7 +185,7 @@ func (t *timeline) removed(machine string, from, to time.Duration) (e *Entry) {
 			continue
 		}
 		b.Node = machine
-		e = t.add(b.Event())
+		e = t.add(ledger.OfBroker(b))
 		e.Minor = b.Why == "left"
 		// For a record that still waits, the member that matters is the one at the end of the run.
 		if now := t.Last(b.At, ledger.By(machine, history.Assigned)); now != nil && now.Why != b.Member || to == ledger.Forever && t.Tap.UseOf(machine).Member > b.At {
@@ -199,7 +200,7 @@ func (t *timeline) removed(machine string, from, to time.Duration) (e *Entry) {
 func (t *timeline) eviction(got *ledger.ClientEvent, until time.Duration) *Entry {
 	who := got.Machine
 	owner := t.Last(got.At, ledger.By(who, history.Assigned))
-	b := xslices.Find(t.Removals(t.Group), func(b *ledger.BrokerEvent) bool {
+	b := xslices.Find(t.Removals(t.Group), func(b *recording.BrokerEvent) bool {
 		return owner != nil && b.Member == owner.Why && owner.At <= b.At && b.At <= until
 	})
 	if b == nil || t.FirstEnd(who, owner.At) <= b.At {

@@ -8,6 +8,7 @@ import (
 	"trial/checks/wiretap"
 	"trial/internal/data/xslices"
 	"trial/internal/kafka/wire"
+	"trial/sim/report/recording"
 	"trial/sim/service"
 	"trial/sim/service/ledger"
 )
@@ -48,9 +49,9 @@ func OfChurn(h *ledger.History, churn []wiretap.Churn, since time.Duration, cras
 		latest = t.add(ledger.Event{At: c.At, Kind: kind, Machine: c.Machine})
 	}
 	removals, most := map[string]int{}, 2 // by how the members went
-	for _, b := range xslices.Filter(h.Removals(last.Group), func(b ledger.BrokerEvent) bool { return b.At >= since && !last.Fencing }) {
+	for _, b := range xslices.Filter(h.Removals(last.Group), func(b recording.BrokerEvent) bool { return b.At >= since && !last.Fencing }) {
 		b.Node = ""
-		e := note(b.Event())
+		e := note(ledger.OfBroker(b))
 		if churn[len(churn)-shown].At <= b.At && b.At <= last.At {
 			e = t.add(e.Event).minor().saying("member-removed", b.Member)
 		}

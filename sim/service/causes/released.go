@@ -10,6 +10,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/wiretap"
 	"trial/internal/data/xslices"
+	"trial/sim/report/recording"
 	"trial/sim/service/ledger"
 )
 
@@ -147,8 +148,8 @@ func (t *lossRules) rebalanceAtCommit(commit, next *ledger.ClientEvent) {
 	if revoked == nil || t.FirstEnd(commit.Machine, got.At) < revoked.At {
 		return
 	}
-	if i := xslices.LastIndex(t.Brokers, func(e ledger.BrokerEvent) bool {
-		return e.Kind == ledger.Rebalance && e.Group == t.Group && max(got.At, commit.At-ledger.Heartbeats) < e.At && e.At <= commit.At
+	if i := xslices.LastIndex(t.Brokers, func(e recording.BrokerEvent) bool {
+		return e.Kind == recording.Rebalance && e.Group == t.Group && max(got.At, commit.At-ledger.Heartbeats) < e.At && e.At <= commit.At
 	}); i >= 0 {
 		t.during(next.Machine, t.Brokers[i].At, t.Brokers[i].At)
 		t.add(ledger.Event{At: t.Brokers[i].At, Kind: ledger.Rebalance, Group: t.Group})

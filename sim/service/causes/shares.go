@@ -9,6 +9,7 @@ import (
 	"trial/checks/history"
 	"trial/engine/kafka/view"
 	"trial/internal/kafka/wire"
+	"trial/sim/report/recording"
 	"trial/sim/service/ledger"
 )
 
@@ -30,7 +31,7 @@ func (t *lossRules) neverAcquired() (Loss, Claim) {
 	return Skipped, why.as("share-reset")
 }
 
-func (t *timeline) shareState(l ledger.ShareLoad) *Entry {
+func (t *timeline) shareState(l recording.ShareLoad) *Entry {
 	return t.add(ledger.Event{At: l.At, Kind: ledger.ShareState, Machine: l.Node, Group: l.Group}.WithOffset(l.Start))
 }
 
@@ -126,7 +127,7 @@ func (t *timeline) shareRedelivery(got, again *ledger.Delivery, proof Proof) Cla
 		return claim(ShareRedelivery, proof)
 	}
 	for _, l := range t.ShareLoads {
-		if l.IsOf(t.Group, got.Record) && got.At < l.At && l.At <= again.At {
+		if l.IsOf(t.Group, got.Record.In()) && got.At < l.At && l.At <= again.At {
 			proof["load"] = t.shareState(l).as("share-state-read")
 			t.hit(d.Node, got.At-ledger.Recently, l.At)
 			return claim(ShareRedelivery, proof).as("lock-lost")

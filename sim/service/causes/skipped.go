@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
+	"trial/sim/report/recording"
 	"trial/sim/service/ledger"
 )
 
@@ -108,7 +109,7 @@ func (t *lossRules) afterElection(s *ledger.Skip) (Loss, Claim) {
 // newPartition adds the creation of the partition, if other partitions of the topic are older, and its assignment until a time.
 func (t *lossRules) newPartition(until time.Duration) {
 	in := t.x.Record.In()
-	oldest := slices.IndexFunc(t.Brokers, func(e ledger.BrokerEvent) bool { return e.Kind == ledger.Elected && e.In.Topic == in.Topic })
+	oldest := slices.IndexFunc(t.Brokers, func(e recording.BrokerEvent) bool { return e.Kind == recording.Elected && e.In.Topic == in.Topic })
 	own := t.Elections(in)
 	if len(own) == 0 || own[0].At < t.Brokers[oldest].At+time.Second {
 		return

@@ -12,6 +12,7 @@ import (
 	"trial/faults"
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
+	"trial/sim/report/recording"
 	"trial/sim/service"
 	"trial/sim/service/ledger"
 )
@@ -117,11 +118,11 @@ func (e *Entry) ends(machine string) bool {
 func (t *timeline) workload(r ledger.Record) {
 	for _, f := range t.Faults {
 		entry := f.Spec
-		d := xslices.Find(t.Deletions, func(d *ledger.Deletion) bool {
-			return d.At >= f.Time() && d.Partition == r.In() && d.Compaction == (f.Action() == service.Compaction)
+		d := xslices.Find(t.Deletions, func(d *recording.BrokerEvent) bool {
+			return d.At >= f.Time() && d.In == r.In() && (d.Kind == recording.Compacted) == (f.Action() == service.Compaction)
 		})
 		if d != nil && (f.Action() == service.DeleteRecords || f.Action() == service.Compaction) {
-			t.add(d.Event())
+			t.add(ledger.OfBroker(*d))
 		}
 		switch sent := r.Send(); {
 		case f.Action() == service.Transactions:
@@ -157,14 +158,14 @@ func (t *timeline) expiries() {
 	}
 	in := t.ClientEvents[0].In
 	if x := t.OffsetExpiry(in, 0); x != nil {
-		t.add(x.Event())
+		t.add(ledger.OfBroker(*x))
 	}
-	if x := xslices.Find(t.Brokers, func(e *ledger.BrokerEvent) bool { return e.Kind == ledger.Expired && e.Group == "" }); x != nil {
-		t.add(x.Event()).saying("id-expired", x.Member)
+	if x := xslices.Find(t.Brokers, func(e *recording.BrokerEvent) bool { return e.Kind == recording.Expired && e.Group == "" }); x != nil {
+		t.add(ledger.OfBroker(*x)).saying("id-expired", x.Member)
 	}
-	d := xslices.Find(t.Deletions, func(d *ledger.Deletion) bool { return d.Partition == in && !d.Compaction })
+	d := xslices.Find(t.Deletions, func(d *recording.BrokerEvent) bool { return d.In == in && d.Kind == recording.Deleted })
 	if d != nil && slices.ContainsFunc(t.Faults, func(f ledger.Fault) bool { return service.Jumps(f.Spec) }) {
-		t.add(d.Event()).minor()
+		t.add(ledger.OfBroker(*d)).minor()
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/internal/data/xslices"
+	"trial/sim/report/recording"
 )
 
 // A loss in the brokers looks like a bug of the consumer: it skips a record, or reads one twice. So a trace first asks whether the
@@ -18,7 +19,7 @@ import (
 
 // Removal is the loss or the deletion of an acknowledged record. Of Election and Deletion, only the one that matters is set.
 type Removal struct {
-	Fate
+	recording.Fate
 	Record  Record
 	Writer  string       // the broker that appended it
 	Allowed *checks.Loss // nil unless Kafka allows the loss of a committed record
@@ -37,7 +38,7 @@ func (p *Partition) removal(r Record) *Removal {
 	}
 	writer, since := p.writer(r)
 	x := &Removal{Record: r, Writer: writer, Got: p.Last(Forever, Delivers(r))}
-	x.Fate = FateOf(p.Brokers, Append{In: r.In(), Offset: r.Offset, Leader: writer, At: r.sent.At, Since: since, Epoch: math.MaxInt32,
+	x.Fate = recording.FateOf(p.Brokers, recording.Placement{In: r.In(), Offset: r.Offset, Leader: writer, At: r.sent.At, Since: since, Epoch: math.MaxInt32,
 		IsGone: func(at time.Duration) bool { return !p.OtherEngine && p.Next(at, Delivers(r)) == nil }}) // older brokers truncate without a divergence
 	switch {
 	case x.Deletion != nil && x.Got == nil:
@@ -56,9 +57,9 @@ func (l *Ledger) writer(r Record) (leader string, since time.Duration) {
 	for _, e := range l.Brokers {
 		switch {
 		case e.In != r.In() || e.Offset > r.Offset:
-		case e.Kind == Elected && e.At <= r.sent.Answered:
+		case e.Kind == recording.Elected && e.At <= r.sent.Answered:
 			led[e.Node], last = e.At, e.Node
-		case e.Kind == Truncated && e.At >= r.sent.At && led[e.Node] > 0:
+		case e.Kind == recording.Truncated && e.At >= r.sent.At && led[e.Node] > 0:
 			leader = cmp.Or(leader, e.Node)
 		}
 	}
@@ -110,7 +111,7 @@ func (x *Skip) IsReset() bool {
 // LostTail is an election that cut off records which the group had already read.
 type LostTail struct {
 	ReadUpTo *ClientEvent
-	Election BrokerEvent
+	Election recording.BrokerEvent
 }
 
 // LostCommit is a confirmed commit after which a lookup returned a lower offset, because the brokers had lost records of the offsets topic.
@@ -128,7 +129,7 @@ func (p *Partition) jump(began *ClientEvent) *Skip {
 }
 
 // lostTail returns the election with the last earlier delivery from an offset on, or nil without such a delivery.
-func (p *Partition) lostTail(e BrokerEvent, from int64) *LostTail {
+func (p *Partition) lostTail(e recording.BrokerEvent, from int64) *LostTail {
 	if old := p.Last(e.At, func(x *ClientEvent) bool { return x.Kind == history.Delivered && x.Offset >= from }); old != nil {
 		return &LostTail{old, e}
 	}
@@ -197,4 +198,12 @@ func (p *Partition) lostPosition(got, began *ClientEvent) *LostTail {
 		}
 	}
 	return nil
+}
+
+// IsRemovedBy reports whether a deletion or a compaction has taken the record. One with its key whose offset is not known may have
+// replaced it.
+func (r Record) IsRemovedBy(d *recording.BrokerEvent, sameKey Records) bool {
+	isBelow := func(x Record) bool { return x.In() == d.In && x.Offset < d.Offset }
+	replaces := func(x Record) bool { return isBelow(x) && (x.Offset > r.Offset || x.Offset < 0 && x.At > 0) }
+	return r.Offset >= 0 && isBelow(r) && (d.Kind != recording.Compacted || slices.ContainsFunc(sameKey, replaces))
 }

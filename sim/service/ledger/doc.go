@@ -1,7 +1,7 @@
 // Package ledger (internal) says what happened to the records of a run. It blames nobody and words nothing: package identity derives from it
 // what baselines match, and package causes what reports say.
 //
-// A [History] collects the requests of the clients and the facts of the brokers while a run goes on. After a failure, a [Ledger]
+// A [History] collects the requests of the clients and a digest of the brokers' facts while a run goes on. After a failure, a [Ledger]
 // adds the inputs, outputs and faults, and traces one record:
 //
 //	symptom          trace           question

@@ -6,6 +6,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/wiretap"
+	"trial/sim/report/recording"
 )
 
 // Event is something that happened in a run.
@@ -93,21 +94,21 @@ const (
 	Output        Kind = "output"     // a process printed Line, Count times
 	BrokerError   Kind = "error"      // brokers answered API with Error, Count times
 
-	Assigned  Kind = "assigned"       // Group gave a partition to Machine
-	Revoked   Kind = "revoked"        // Machine gave it up
-	Removed   Kind = "member-removed" // Group, Outcome (expired, late or left)
-	Rebalance Kind = "rebalance"      // Group began one
-	Joined    Kind = "joined"         // Machine joined a new generation
-	TookID    Kind = "took-id"        // Machine took an id from another instance
+	Assigned  Kind = "assigned"                // Group gave a partition to Machine
+	Revoked   Kind = "revoked"                 // Machine gave it up
+	Removed        = Kind(recording.Removed)   // Group, Outcome (expired, late or left)
+	Rebalance      = Kind(recording.Rebalance) // Group began one
+	Joined    Kind = "joined"                  // Machine joined a new generation
+	TookID    Kind = "took-id"                 // Machine took an id from another instance
 
-	Elected     Kind = "leader-elected"    // Topic, Partition, Offset (the new leader's log end)
-	Truncated   Kind = "truncated"         // Machine's log, to Offset
-	ISRChanged  Kind = "isr-shrank"        // to Machine alone
-	AllowedLoss Kind = "allowed-loss"      // Kafka allows the loss: Outcome is the case
-	Deleted     Kind = "deleted"           // the records below Offset
-	Compacted   Kind = "compacted"         // likewise
-	Created     Kind = "partition-created" // Topic, Partition
-	Expired     Kind = "expired"           // Group's offset, or without Group a transactional id
+	Elected          = Kind(recording.Elected)    // Topic, Partition, Offset (the new leader's log end)
+	Truncated        = Kind(recording.Truncated)  // Machine's log, to Offset
+	ISRChanged       = Kind(recording.ISRChanged) // to Machine alone
+	AllowedLoss Kind = "allowed-loss"             // Kafka allows the loss: Outcome is the case
+	Deleted          = Kind(recording.Deleted)    // the records below Offset
+	Compacted        = Kind(recording.Compacted)  // likewise
+	Created     Kind = "partition-created"        // Topic, Partition
+	Expired          = Kind(recording.Expired)    // Group's offset, or without Group a transactional id
 
 	ShareAck   Kind = "share-ack"   // Outcome (accept, reject, release or renew), Error
 	ShareEnd   Kind = "share-end"   // a delivery failed: Outcome (released, expired, closed or archived)
@@ -123,12 +124,8 @@ const (
 	ReusedSequence Kind = "reused-sequence" // of a batch
 )
 
-// The kinds that no timeline shows.
-const (
-	Copied    Kind = "copied"    // a follower appended a batch
-	Recovered Kind = "recovered" // a broker opened its log after a start
-	Observed  Kind = "observed"  // something that has no time, such as a count or the result of a rerun
-)
+// Observed is the kind of something that has no time, such as a count or the result of a rerun. No timeline shows it.
+const Observed Kind = "observed"
 
 // The outcomes of requests, and the states of Kafka transactions.
 const (

@@ -14,6 +14,7 @@ import (
 	"trial/checks/wiretap"
 	"trial/internal/data/xslices"
 	"trial/internal/kafka/wire"
+	"trial/sim/report/recording"
 )
 
 // In returns the event with a partition.
@@ -71,21 +72,21 @@ func (p *Partition) Consumption(got *ClientEvent) Event {
 	}
 	all := p.selectEvents(func(k history.Kind, in wiretap.Partition) bool { return k == history.Delivered && in == got.In })
 	again := all.Next(got.At+1, func(x *ClientEvent) bool { return x.Machine == got.Machine && x.Offset == got.Offset })
-	poll := xslices.Find(polls, func(x *offsetRange) bool { return x.at >= got.At && x.has(got.In, got.Offset) })
-	if e.Polled = poll != nil && (again == nil || poll.at < again.At); e.Polled {
-		e.At = poll.at
+	poll := xslices.Find(polls, func(x *recording.OffsetRange) bool { return x.At >= got.At && x.Has(got.In, got.Offset) })
+	if e.Polled = poll != nil && (again == nil || poll.At < again.At); e.Polled {
+		e.At = poll.At
 	} else {
 		e.Outcome = Discarded
 	}
 	return e
 }
 
-// Event returns that of a broker.
-func (b BrokerEvent) Event() Event {
-	e := Event{At: b.At, Kind: b.Kind, Machine: b.Node, Group: b.Group, Outcome: b.Why}
+// OfBroker returns the event of a broker.
+func OfBroker(b recording.BrokerEvent) Event {
+	e := Event{At: b.At, Kind: Kind(b.Kind), Machine: b.Node, Group: b.Group, Outcome: b.Why}
 	if b.In.Topic == "" {
 		return e
-	} else if b.Kind == Expired || b.Kind == ISRChanged {
+	} else if b.Kind == recording.Expired || b.Kind == recording.ISRChanged {
 		return e.In(b.In)
 	}
 	return e.In(b.In).WithOffset(b.Offset)

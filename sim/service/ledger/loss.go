@@ -9,6 +9,7 @@ import (
 	"trial/engine/kafka/view"
 	"trial/internal/data/xslices"
 	"trial/internal/kafka/xkerr"
+	"trial/sim/report/recording"
 )
 
 // Loss is the trace of an input without its effect. The fields are in the order of the record's way. Each pointer is nil, and each
@@ -31,7 +32,7 @@ type Loss struct {
 	ReadPast  *ClientEvent // the delivery of a later record to a consumer that had started before this one
 	Idle      *ClientEvent // the last assignment of a partition that nobody reads any more
 	// ShareStart is the start of a share group past the record.
-	ShareStart *ShareLoad
+	ShareStart *recording.ShareLoad
 
 	// A machine had it:
 
@@ -103,7 +104,7 @@ func (x *Loss) traceRecord() {
 func (x *Loss) forgetDiscarded() {
 	r := x.Record
 	got, sameKey := x.Last(Forever, Delivers(r)), xslices.Filter(x.Sends, func(y Record) bool { return y.Key == r.Key })
-	removal := xslices.Find(x.Deletions, func(d *Deletion) bool { return d.Removes(r, sameKey) })
+	removal := xslices.Find(x.Deletions, func(d *recording.BrokerEvent) bool { return r.IsRemovedBy(d, sameKey) })
 	if got == nil || removal == nil {
 		return
 	}
@@ -234,7 +235,7 @@ func (x *Loss) traceFailedSend(last Record, wasRepeated bool) {
 func (x *Loss) traceShare() {
 	if x.Shares = x.ShareLife().Deliveries(x.Group, x.Record); len(x.Shares) == 0 {
 		if x.Unsent == nil {
-			x.ShareStart = xslices.Find(x.ShareLoads, func(l *ShareLoad) bool { return l.IsOf(x.Group, x.Record) && l.Start > x.Record.Offset })
+			x.ShareStart = xslices.Find(x.ShareLoads, func(l *recording.ShareLoad) bool { return l.IsOf(x.Group, x.Record.In()) && l.Start > x.Record.Offset })
 		}
 		return
 	}

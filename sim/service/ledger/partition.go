@@ -11,6 +11,7 @@ import (
 	"trial/checks/wiretap"
 	"trial/faults"
 	"trial/internal/data/xslices"
+	"trial/sim/report/recording"
 	"trial/sim/service"
 )
 
@@ -150,9 +151,9 @@ func (h *History) OutOfRange(next *ClientEvent) *wiretap.ErrorSeries {
 }
 
 // OffsetExpiry returns the first expiry of the group's offset for a partition since a time, or nil.
-func (p *Partition) OffsetExpiry(in wiretap.Partition, since time.Duration) *BrokerEvent {
-	return xslices.Find(p.Brokers, func(e *BrokerEvent) bool {
-		return e.Kind == Expired && e.At >= since && e.Group == p.Group && e.In == in
+func (p *Partition) OffsetExpiry(in wiretap.Partition, since time.Duration) *recording.BrokerEvent {
+	return xslices.Find(p.Brokers, func(e *recording.BrokerEvent) bool {
+		return e.Kind == recording.Expired && e.At >= since && e.Group == p.Group && e.In == in
 	})
 }
 
@@ -161,7 +162,7 @@ func (p *Partition) OffsetExpiry(in wiretap.Partition, since time.Duration) *Bro
 func (p *Partition) Revocation(machine string, from, to time.Duration) *ClientEvent {
 	e := p.Next(from, By(machine, history.Revoked, history.Lost))
 	if e == nil || e.Kind == history.Lost || e.At > to ||
-		slices.ContainsFunc(p.Removals(p.Group), func(b BrokerEvent) bool { return b.Member == e.Why && b.At < e.At }) { // Why is the member id
+		slices.ContainsFunc(p.Removals(p.Group), func(b recording.BrokerEvent) bool { return b.Member == e.Why && b.At < e.At }) { // Why is the member id
 		return nil
 	}
 	return e

@@ -8,21 +8,8 @@ import (
 	"trial/checks/wiretap"
 	"trial/engine/kafka/view"
 	"trial/internal/data/xslices"
+	"trial/sim/report/recording"
 )
-
-// ShareMove is a change of the state of records in a share group.
-type ShareMove struct {
-	view.ShareRecordsChanged
-	At   time.Duration
-	Node string // the leader; "" if it is not known
-}
-
-// ShareLoad says that a leader has read the state of a share group.
-type ShareLoad struct {
-	view.ShareLoaded
-	At   time.Duration
-	Node string
-}
 
 // UsesShareGroups reports whether a guest has been a member of a share group.
 func (h *History) UsesShareGroups() bool { return len(h.Tap.Shares.Groups()) > 0 }
@@ -55,7 +42,7 @@ type ShareDelivery struct {
 	Deliveries int16
 	Arrived    bool          // the machine has received the record
 	Lock       time.Duration // 0 if it has not
-	End        ShareMove
+	End        recording.ShareMove
 	Node       string
 	Ack        *history.ShareEvent // the last acknowledgement of the machine that is no renewal, or nil
 }
@@ -82,8 +69,8 @@ func (l *ShareLife) Deliveries(group string, r Record) (all []ShareDelivery) {
 		return (e.Kind == history.ShareAcquired || e.Kind == history.ShareAcked) && e.Group == group && e.First <= r.Offset && r.Offset <= e.Last &&
 			l.h.Tap.PartitionOf(&e) == r.In()
 	})
-	moves := xslices.Filter(l.h.shareMoves, func(m ShareMove) bool {
-		return m.Group == group && partitionOf(m.Partition) == r.In() && m.First <= r.Offset && r.Offset <= m.Last
+	moves := xslices.Filter(l.h.ShareMoves, func(m recording.ShareMove) bool {
+		return m.Group == group && recording.PartitionOf(m.Partition) == r.In() && m.First <= r.Offset && r.Offset <= m.Last
 	})
 	if l.h.OtherEngine {
 		moves = movesInFrames(own)
@@ -120,11 +107,11 @@ func (l *ShareLife) Deliveries(group string, r Record) (all []ShareDelivery) {
 const defaultDeliveries = 5
 
 // movesInFrames returns the changes of a record on another engine, as far as the frames of clients show them.
-func movesInFrames(events []history.ShareEvent) (moves []ShareMove) {
+func movesInFrames(events []history.ShareEvent) (moves []recording.ShareMove) {
 	causes := map[history.ShareAck]view.ShareCause{history.AckAccept: view.ShareAccepted, history.AckRelease: view.ShareReleased, history.AckReject: view.ShareRejected}
 	var held *history.ShareEvent
 	end := func(at time.Duration, cause view.ShareCause) {
-		m := ShareMove{At: at}
+		m := recording.ShareMove{At: at}
 		m.Member, m.Deliveries, m.Cause, m.AtLimit, m.State = held.Member, held.Deliveries, cause, held.Deliveries >= defaultDeliveries, view.ShareAvailable
 		if cause == view.ShareAccepted {
 			m.State = view.ShareAcknowledged
@@ -136,7 +123,7 @@ func movesInFrames(events []history.ShareEvent) (moves []ShareMove) {
 	for i := range events {
 		switch e := &events[i]; {
 		case e.Kind == history.ShareAcquired:
-			m := ShareMove{At: time.Duration(e.Done)}
+			m := recording.ShareMove{At: time.Duration(e.Done)}
 			m.Member, m.Deliveries, m.Cause = e.Member, e.Deliveries, view.ShareFetched
 			moves, held = append(moves, m), e
 		case held != nil && held.Member == e.Member && e.Outcome != history.Fail && causes[e.Ack] != "":
@@ -160,11 +147,6 @@ func (a ShareDelivery) Acknowledged() time.Duration {
 		return time.Duration(a.Ack.At)
 	}
 	return a.Ended
-}
-
-// IsOf reports whether the state is that of a group for the partition of a record.
-func (l ShareLoad) IsOf(group string, r Record) bool {
-	return l.Group == group && partitionOf(l.Partition) == r.In()
 }
 
 // IsArchived reports whether the group has given up on the record after this delivery.

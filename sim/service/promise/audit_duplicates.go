@@ -13,6 +13,7 @@ import (
 	"trial/checks/wiretap"
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
+	"trial/sim/report/recording"
 	"trial/sim/service/causes"
 	"trial/sim/service/ledger"
 	"trial/sim/service/text"
@@ -200,8 +201,8 @@ func (f *surplusFinder) afterEviction(id string, h *hold, did timedWrite) {
 		return
 	}
 	owner := f.last(h, ledger.By(h.machine, history.Assigned))
-	evicted := xslices.Find(f.w.Brokers, func(e *ledger.BrokerEvent) bool {
-		return owner != nil && e.Kind == ledger.Removed && e.Group == owner.Group && e.Member == owner.Why && h.got < e.At && e.At+evictionNoticed < did.left
+	evicted := xslices.Find(f.w.Brokers, func(e *recording.BrokerEvent) bool {
+		return owner != nil && e.Kind == recording.Removed && e.Group == owner.Group && e.Member == owner.Why && h.got < e.At && e.At+evictionNoticed < did.left
 	})
 	if evicted == nil || f.Hinder(h.machine, h.got, did.left) || f.Stopped(h.machine, h.got, did.left) > 0 || len(f.CrashesOf(h.machine, h.got, did.left)) > 0 {
 		return

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"trial/checks/history"
+	"trial/sim/report/recording"
 	"trial/sim/service/ledger"
 )
 
@@ -94,8 +95,8 @@ func (f *surplusFinder) handover(first, again *hold, done time.Duration) (at tim
 	revoked := f.events[first.In()].Next(first.got, func(e *ledger.ClientEvent) bool {
 		return e.Kind == history.Revoked && e.Machine == first.machine && e.At <= again.got
 	})
-	isEvicted := func(b ledger.BrokerEvent) bool {
-		return b.Kind == ledger.Removed && b.Member == revoked.Why && b.At <= revoked.At+finishing
+	isEvicted := func(b recording.BrokerEvent) bool {
+		return b.Kind == recording.Removed && b.Member == revoked.Why && b.At <= revoked.At+finishing
 	}
 	switch stopped := f.Stopped(first.machine, first.got, again.got); {
 	case stopped > 0 && revoked == nil: // it has no signal handler, or no group to leave

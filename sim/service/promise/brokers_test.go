@@ -11,7 +11,7 @@ import (
 
 func (s *scene) fact(node string, f engine.Fact) {
 	s.now += time.Second
-	s.w.fact(clock.Instant(s.now), node, f)
+	s.w.AddFact(clock.Instant(s.now), node, f)
 }
 
 func TestALossByBrokersIsNotBlamedOnTheService(t *testing.T) {

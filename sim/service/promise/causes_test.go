@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/service/ledger"
+	"trial/sim/report/recording"
 )
 
 func TestTheCallsOfARecordAreTold(t *testing.T) {
@@ -31,7 +31,7 @@ func TestACommitDuringARebalanceIsNamed(t *testing.T) {
 		s := started(t)
 		s.assign("app-1", false)
 		s.fetch("app-1", 1)
-		s.w.Brokers = append(s.w.Brokers, ledger.BrokerEvent{Kind: ledger.Rebalance, At: s.now + time.Second/2, Group: "g"})
+		s.w.Brokers = append(s.w.Brokers, recording.BrokerEvent{Kind: recording.Rebalance, At: s.now + time.Second/2, Group: "g"})
 		s.commit("app-1", 2, 0)
 		s.leave("app-1")
 		s.assign(next, false)

@@ -6,35 +6,8 @@ import (
 
 	"trial/checks/history"
 	"trial/checks/wiretap"
-	"trial/engine"
-	"trial/engine/kafka/view"
-	"trial/internal/data/xslices"
 	"trial/sim/service/ledger"
 )
-
-// group follows the consumer groups.
-func (w *Witness) group(at time.Duration, fact engine.Fact) {
-	var id string
-	next := ledger.GroupState{}
-	switch f := fact.(type) {
-	case view.GroupFormed:
-		id, next.Members, next.Assigned = f.Group, memberIDs(f.Members), f.Loaded // a new coordinator has read their partitions
-	case view.GroupAssigned:
-		id, next.Members, next.Assigned = f.Group, memberIDs(f.Members), true
-	case view.GroupRebalanceStarted:
-		id, next.Members, next.Rebalancing = f.Group, w.Groups[f.Group].Members, at
-	case view.GroupMemberRemoved:
-		id, next = f.Group, w.Groups[f.Group]
-		next.Members = slices.DeleteFunc(slices.Clone(next.Members), func(m string) bool { return m == f.ID })
-	default:
-		return
-	}
-	w.Groups[id], w.lastMove = next, at
-}
-
-func memberIDs(members []view.GroupMember) []string {
-	return xslices.Map(members, func(m view.GroupMember) string { return m.ID })
-}
 
 // Settled reports whether all members of all groups are alive and have their partitions, and no share group has a
 // record left. Then no partition or record moves without another fault.
@@ -77,7 +50,7 @@ const longestRestart = 30 * time.Second
 // a dead member until its session or the rebalance times out, and a producer for its request or its transaction. Before
 // there is a group, its members may wait for their restart. done says that every record has its effect.
 func (w *Witness) Quiet(now time.Duration, done bool) (last, rest time.Duration) {
-	last, rest = max(w.Tap.LastMove(), w.lastMove), 10*time.Second
+	last, rest = max(w.Tap.LastMove(), w.Regrouped, w.calmed), 10*time.Second
 	if !done || !w.Settled(now) || !w.sharesDrained() {
 		rest += max(w.Tap.Timeout(), longestRestart, w.shareTimeout())
 	}
@@ -85,7 +58,7 @@ func (w *Witness) Quiet(now time.Duration, done bool) (last, rest time.Duration)
 }
 
 // Calmed notes that the cluster has recovered from its faults. Until then, the groups may have had no brokers.
-func (w *Witness) Calmed(now time.Duration) { w.lastMove = now }
+func (w *Witness) Calmed(now time.Duration) { w.calmed = now }
 
 // Unread reports whether a topic has a partition that no guest has begun to read.
 func (w *Witness) Unread(topic string) bool {

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/service/ledger"
+	"trial/sim/report/recording"
 )
 
 func TestTheHeadlineTellsAStallFromALoss(t *testing.T) {
@@ -39,7 +39,7 @@ func TestAStallDoesNotVouchForRecordsThatMayBeGone(t *testing.T) {
 	s := newScene(t, "a", "b")
 	s.assign("app-1", true)
 	s.fetch("app-1", 0)
-	s.w.Deletions = append(s.w.Deletions, ledger.Deletion{})
+	s.w.Deletions = append(s.w.Deletions, recording.BrokerEvent{})
 	if f := s.broken(AtLeastOnce); !strings.Contains(f.Headline, "still waiting") || strings.Contains(f.Headline, "none is lost") {
 		t.Error(f.Headline)
 	}

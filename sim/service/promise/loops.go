@@ -12,6 +12,7 @@ import (
 	"trial/checks/wiretap"
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
+	"trial/sim/report/recording"
 	"trial/sim/service/causes"
 	"trial/sim/service/identity"
 	"trial/sim/service/ledger"
@@ -267,14 +268,14 @@ func (l Loops) explain(loop series) *Failure {
 
 // removal returns the event of an eviction.
 func (l Loops) removal(e eviction, group string) *ledger.Event {
-	b := ledger.BrokerEvent{Kind: ledger.Removed, At: e.to, Group: group, Why: "left"}
+	b := recording.BrokerEvent{Kind: recording.Removed, At: e.to, Group: group, Why: "left"}
 	if e.to < e.from+l.Witness.Tap.UseOf(e.machine).Rebalance {
 		b.Why = "expired"
 	}
-	reported := xslices.Find(l.Witness.Removals(group), func(b *ledger.BrokerEvent) bool { return b.Member == e.member && e.from <= b.At && b.At <= e.to })
+	reported := xslices.Find(l.Witness.Removals(group), func(b *recording.BrokerEvent) bool { return b.Member == e.member && e.from <= b.At && b.At <= e.to })
 	b = *cmp.Or(reported, &b) // other engines don't report it
 	b.Node = e.machine
-	return new(b.Event())
+	return new(ledger.OfBroker(b))
 }
 
 // poison returns the suspect of the last complete lap. An aborted transaction rewinds all its partitions, so a large record in another

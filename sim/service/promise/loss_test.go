@@ -9,9 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/wiretap"
+	"trial/sim/report/recording"
 	"trial/sim/service/causes"
 	"trial/sim/service/identity"
-	"trial/sim/service/ledger"
 )
 
 // resets lets a machine find no committed offset, and ask for the end of the partition.
@@ -36,7 +36,7 @@ var losses = map[string]struct {
 	why  string
 }{
 	"an election": {func(s *scene) {
-		s.w.Brokers = append(s.w.Brokers, ledger.BrokerEvent{Kind: ledger.Elected, At: 5 * time.Second, Node: "n2", In: wiretap.Partition{Topic: "in"}})
+		s.w.Brokers = append(s.w.Brokers, recording.BrokerEvent{Kind: recording.Elected, At: 5 * time.Second, Node: "n2", In: wiretap.Partition{Topic: "in"}})
 	}, causes.NotStored, "why broker-lost-record: [^\n]*n2"},
 	"the position is committed before the first fetch": {func(s *scene) {
 		s.resets("app-1")

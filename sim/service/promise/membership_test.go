@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/sim/service/ledger"
+	"trial/sim/report/recording"
 )
 
 func TestAStoryTellsAnIgnoredRebalanceAndWhichMemberWasRemoved(t *testing.T) {
@@ -21,7 +21,7 @@ func TestAStoryTellsAnIgnoredRebalanceAndWhichMemberWasRemoved(t *testing.T) {
 	for range 3 {
 		beat(kerr.RebalanceInProgress.Code)
 	}
-	s.w.Brokers = append(s.w.Brokers, ledger.BrokerEvent{At: s.now, Kind: ledger.Removed, Group: "g", Member: "app-1", Why: "expired"})
+	s.w.Brokers = append(s.w.Brokers, recording.BrokerEvent{At: s.now, Kind: recording.Removed, Group: "g", Member: "app-1", Why: "expired"})
 	tells(t, s.broken(AtLeastOnce), "error app-1 Heartbeat REBALANCE_IN_PROGRESS x3", "member-removed app-1 g expired")
 	if text := s.broken(AtLeastOnce).Text(); !strings.Contains(text, "an earlier member of app-1") {
 		t.Error(text)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/clock"
 	"trial/engine/kafka/view"
 	"trial/sim/service/ledger"
 )
@@ -49,9 +50,9 @@ func TestAGroupIsSettledOnlyWhileAllItsMembersLive(t *testing.T) {
 	}
 	beat("a")
 	beat("b")
-	s.w.group(s.now, view.GroupFormed{Group: "g", Members: members})
+	s.w.AddFact(clock.Instant(s.now), "n1", view.GroupFormed{Group: "g", Members: members})
 	check("without an assignment", false)
-	s.w.group(s.now, view.GroupAssigned{Group: "g", Members: members})
+	s.w.AddFact(clock.Instant(s.now), "n1", view.GroupAssigned{Group: "g", Members: members})
 	check("with an assignment", true)
 	if _, rest := s.w.Quiet(s.now, false); rest < longestRestart {
 		t.Errorf("a missing effect is awaited for only %v", rest)
@@ -59,10 +60,10 @@ func TestAGroupIsSettledOnlyWhileAllItsMembersLive(t *testing.T) {
 	s.now += Heartbeats
 	beat("a")
 	check("with a silent member", false)
-	s.w.group(s.now, view.GroupMemberRemoved{Group: "g", ID: "b"})
-	s.w.group(s.now, view.GroupRebalanceStarted{Group: "g"})
+	s.w.AddFact(clock.Instant(s.now), "n1", view.GroupMemberRemoved{Group: "g", ID: "b"})
+	s.w.AddFact(clock.Instant(s.now), "n1", view.GroupRebalanceStarted{Group: "g"})
 	check("during the rebalance", false)
-	s.w.group(s.now, view.GroupAssigned{Group: "g", Members: members[:1]})
+	s.w.AddFact(clock.Instant(s.now), "n1", view.GroupAssigned{Group: "g", Members: members[:1]})
 	check("after it", true)
 }
 

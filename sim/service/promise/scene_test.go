@@ -46,7 +46,7 @@ type scene struct {
 }
 
 func newScene(t *testing.T, keys ...string) *scene {
-	s := &scene{t: t, w: &Witness{Tap: wiretap.New(), Groups: map[string]ledger.GroupState{}}, conns: map[string]int{}, ends: map[string]int64{}, keys: keys, topic: "in"}
+	s := &scene{t: t, w: &Witness{Tap: wiretap.New()}, conns: map[string]int{}, ends: map[string]int64{}, keys: keys, topic: "in"}
 	s.w.Tap.KeepBatches, s.stores = true, map[string]*wiretap.StoreConn{}
 	s.w.Tap.AddTopic("in", [16]byte{1})
 	s.w.Tap.AddTopic("out", [16]byte{2})

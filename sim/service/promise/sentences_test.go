@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/wiretap"
+	"trial/sim/report/recording"
 	"trial/sim/service/causes"
-	"trial/sim/service/ledger"
 )
 
 func TestEachSideEffectOfOneDeliveryIsCounted(t *testing.T) {
@@ -53,7 +53,7 @@ func TestAnOutputAtAReusedOffsetIsNotCalledMissingFromItsTopic(t *testing.T) {
 	s.commit("app-1", 1, 0)
 	s.fetch("app-1", 1)
 	s.fetch("app-1", 2)
-	s.w.Brokers = append(s.w.Brokers, ledger.BrokerEvent{Kind: ledger.Elected, At: s.now, Node: "n1", In: wiretap.Partition{Topic: "out"}})
+	s.w.Brokers = append(s.w.Brokers, recording.BrokerEvent{Kind: recording.Elected, At: s.now, Node: "n1", In: wiretap.Partition{Topic: "out"}})
 	s.ends["out"] = 0
 	s.produce("app-1", "out", "b")
 	s.commit("app-1", 3, 0)

@@ -6,9 +6,8 @@ import (
 	"time"
 
 	"trial/checks/wiretap"
-	"trial/engine/kafka/view"
-	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
+	"trial/sim/report/recording"
 	"trial/sim/service/text"
 )
 
@@ -18,8 +17,12 @@ import (
 // Other engines don't tell, so there only Unread can show a missing fetch.
 func (w *Witness) SharesStarted() bool {
 	return w.OtherEngine || !slices.ContainsFunc(w.Tap.Shares.Subscriptions(), func(s wiretap.Subscription) bool {
-		started := xslices.Filter(w.shares, func(k view.ShareLoaded) bool { return k.Group == s.Group && k.Partition.Topic == s.Topic })
-		return len(started) < int(w.Stage.Partitions(s.Topic))
+		for p := range int(w.Stage.Partitions(s.Topic)) {
+			if !slices.ContainsFunc(w.ShareLoads, func(l recording.ShareLoad) bool { return l.IsOf(s.Group, wiretap.Partition{Topic: s.Topic, Number: p}) }) {
+				return true
+			}
+		}
+		return false
 	})
 }
 
@@ -45,10 +48,10 @@ func (w *Witness) SkippedShares() (list []string) {
 
 // sharesDrained reports whether no share group has a record left. Until then a lock may expire, or a dead member may keep a partition.
 func (w *Witness) sharesDrained() bool {
-	if w.OtherEngine || len(w.shares) == 0 {
+	if w.OtherEngine || len(w.ShareLoads) == 0 {
 		return !w.UsesShareGroups()
 	}
-	return !slices.ContainsFunc(w.shares, func(k view.ShareLoaded) bool {
+	return !slices.ContainsFunc(w.ShareLoads, func(k recording.ShareLoad) bool {
 		topic, index := k.Partition.Topic, k.Partition.Partition
 		leader, _ := w.Stage.Leader(topic, index)
 		hw, _, _ := w.Stage.Ends(leader, topic, index)

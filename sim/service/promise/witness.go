@@ -5,10 +5,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
-	"trial/clock"
 	"trial/engine"
-	"trial/engine/kafka/view"
-	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/service/ledger"
 )
@@ -22,8 +19,7 @@ type Witness struct {
 	Waited time.Duration
 
 	compounds compounds
-	shares    []view.ShareLoaded // each share partition once, without its start
-	lastMove  time.Duration      // when a group changed last
+	calmed    time.Duration // see Calmed
 	known     knownWeaknesses
 	rereads   rereads
 	written   writtenContent
@@ -50,11 +46,11 @@ type Observation struct {
 // Watch starts to follow a run with guests.
 func Watch(s *run.Stage) *Witness {
 	other, p := run.EngineOf(s), s.Plan()
-	w := &Witness{Tap: run.TapOf(s), Stage: s, OtherEngine: other != nil, Groups: map[string]ledger.GroupState{}}
+	w := &Witness{Tap: run.TapOf(s), Stage: s, OtherEngine: other != nil}
 	w.Tap.KeepBatches = true
 	w.Tap.LongestSession = max(p.SettingOr("group.consumer.max.session.timeout.ms", 0), p.SettingOr("group.streams.max.session.timeout.ms", 0))
 	if other == nil || other.KafkaLogs { // otherwise the ends of its logs are not known
-		run.BorrowFacts(s, w.fact)
+		run.BorrowFacts(s, w.AddFact)
 	}
 	s.OnFault(w.AddFault)
 	c := run.ClusterOf(s)
@@ -66,21 +62,6 @@ func Watch(s *run.Stage) *Witness {
 		w.compounds.changed(&e, c.NodeName(engine.NodeID(e.Node)))
 	}
 	return w
-}
-
-// fact is called for every fact of the brokers.
-func (w *Witness) fact(at clock.Instant, node string, f engine.Fact) {
-	if lent, isLent := f.(*engine.LentFact); isLent {
-		if a, ok := lent.Fact.(*view.Appended); !ok || !a.AsLeader { // no other lent fact matters here
-			return
-		}
-		f = lent.Copy()
-	}
-	w.group(time.Duration(at), f)
-	w.AddFact(time.Duration(at), node, f)
-	if loaded, ok := f.(view.ShareLoaded); ok {
-		w.shares = xslices.AppendNew(w.shares, view.ShareLoaded{Group: loaded.Group, Partition: loaded.Partition})
-	}
 }
 
 // ledger returns the run so far, without records and faults.

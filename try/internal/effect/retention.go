@@ -6,8 +6,8 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
+	"trial/sim/report/recording"
 	"trial/sim/service"
-	"trial/sim/service/ledger"
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
 )
@@ -26,8 +26,8 @@ const recovery = time.Minute
 // followRetention ends the wait for the effects of such records.
 func (t *Tracker) followRetention() {
 	e, all := &t.expiry, t.w.Witness.Deletions
-	during := xslices.Filter(all[e.seen:], func(d ledger.Deletion) bool {
-		if d.Compaction && !slices.ContainsFunc(t.w.Spec.Loads, func(l *spec.Load) bool { return l.Topic == d.Topic }) { // a service has chosen these keys
+	during := xslices.Filter(all[e.seen:], func(d recording.BrokerEvent) bool {
+		if d.Kind == recording.Compacted && !slices.ContainsFunc(t.w.Spec.Loads, func(l *spec.Load) bool { return l.Topic == d.In.Topic }) { // a service has chosen these keys
 			return false
 		}
 		return t.w.Round() > 0 && len(t.w.Faults()) > 0 && t.w.Began(t.w.Round()) <= d.At && d.At <= t.w.Injector.Until+t.w.Witness.Pace.Slack()+recovery

@@ -1,4 +1,4 @@
-package ledger
+package recording
 
 import "testing"
 
@@ -9,7 +9,7 @@ func TestARestartedLeaderThatResumesItsEpochIsNotElected(t *testing.T) {
 		{Kind: Elected, At: 6, Node: "n1"},
 		{Kind: Elected, At: 9, Node: "n1", Epoch: 2},
 	}
-	f := FateOf(events, Append{Leader: "n1", At: 2, Since: 1, Offset: 3})
+	f := FateOf(events, Placement{Leader: "n1", At: 2, Since: 1, Offset: 3})
 	if f.Election != &events[3] || f.Gone != 5 {
 		t.Errorf("election %+v, gone at %d", f.Election, f.Gone)
 	}

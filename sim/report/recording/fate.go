@@ -1,4 +1,4 @@
-package ledger
+package recording
 
 import (
 	"cmp"
@@ -9,8 +9,8 @@ import (
 	"trial/internal/data/xslices"
 )
 
-// Append says where a leader appended a record.
-type Append struct {
+// Placement says where a leader appended a record.
+type Placement struct {
 	In     wiretap.Partition
 	Offset int64
 	Leader string
@@ -36,7 +36,7 @@ type Fate struct {
 }
 
 // FateOf follows a record through the events of the brokers.
-func FateOf(events []BrokerEvent, a Append) (f Fate) {
+func FateOf(events []BrokerEvent, a Placement) (f Fate) {
 	holders := []string{a.Leader}
 	var latest *BrokerEvent // election
 	elect := func(e *BrokerEvent) { f.Election, f.Gone, f.Steps = e, cmp.Or(f.Gone, e.At), append(f.Steps, *e) }
@@ -73,7 +73,7 @@ func FateOf(events []BrokerEvent, a Append) (f Fate) {
 }
 
 // shrinking returns the change that left a leader alone in the ISR until a time, or nil. Each broker reports each change.
-func shrinking(events []BrokerEvent, a Append, until time.Duration) (alone *BrokerEvent) {
+func shrinking(events []BrokerEvent, a Placement, until time.Duration) (alone *BrokerEvent) {
 	var previous BrokerEvent
 	for _, e := range events {
 		switch {
