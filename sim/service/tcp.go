@@ -10,7 +10,8 @@ import (
 )
 
 // ShortTCPTimeouts is an event that holds for its whole round. Silent connections then fail after the timeouts of the
-// cluster's plan, and not after those of Linux. Earlier releases have found and stored their failures with these.
+// cluster's plan, and not after those of Linux. Stored regression cases and replay lines need it: a failure that was found with
+// those timeouts would otherwise pass, and neither says which timeouts it had.
 const ShortTCPTimeouts faults.Action = "short-tcp-timeouts"
 
 // shortestTCPTimeout is the least one that a seed draws.

@@ -33,7 +33,8 @@ func TestAnEntryCoversNoOtherMistake(t *testing.T) {
 		}
 	}
 	elsewhere := changed(func(e *Entry) { e.Situation = "a stop" })
-	if !loss.Covers(elsewhere) || changed(func(e *Entry) { e.Only = []string{"a kill"} }).Covers(elsewhere) {
+	warning := loaded(changed(func(e *Entry) { e.Only = []string{"a kill"} }))
+	if !loss.Covers(elsewhere) || warning.Covers(elsewhere) || !warning.Covers(loss) {
 		t.Error("only a warning is bound to its situations")
 	}
 }

@@ -14,7 +14,8 @@
 //   - kind, promise, subject, service and observed (see promise.Sign) say what goes wrong. A coverage gap has the kind
 //     incomplete, and is matched by its subject.
 //   - cause, step, harm and unproven are Trial's diagnosis. They are only displayed, except that the loss of an unusual
-//     record (harm: odd-loss) and that of an ordinary one don't match.
+//     record (harm: odd-loss) and that of an ordinary one don't match. An entry for an ordinary loss does match another
+//     record of an unusual input (Entry.PartOfOdd).
 //   - at is the location: a function and its call, or a setting. For an error handler it is the guarded call. ".../"
 //     matches any directory.
 //   - situations lists the scenarios in which the failure occurs. File names, line numbers and brokers in these names
@@ -65,15 +66,23 @@
 //
 // # Entries from earlier releases
 //
-// Read converts entries without a version (older.go): a table maps their cause and step to the signs that such a
-// failure can have. Such an entry counts as version 1 unless it has something that only version 2 wrote. Three forms
-// can hide new bugs, so each test prints a note about them. To tighten one, delete it and create the baseline again.
+// Read converts entries without a version (older.go), and the matcher sees only the result:
+//
+//   - cause and step become the signs that such a failure can have, and Entry.ByCause marks them as inferred
+//   - code becomes places that stand for whole files, and an unknown location a place that stands for any file
+//   - only becomes situations
+//   - the name of a known problem becomes its ids
+//   - the version becomes 1, or 2 if the entry has something that only version 2 wrote
+//
+// Four forms can hide new bugs, so each test prints a note about them. To tighten one, delete it and create the baseline
+// again.
 //
 //   - An entry without situations, harm and at accepts every failure with its signs that is specific or has its needs,
 //     within its files (code) and scenarios (only).
 //   - An early commit without under accepts every early loss at its commit in any scenario, and every such
 //     loss under faults that are drawn anew.
 //   - A wrong result without observed has no direction.
+//   - A skipped record without service matches the same skip in any service.
 //
 // An accepted entry from before service.PipelinesTraced accepts no loss in a pipeline (ledger.Loss.InPipeline), because it may name the
 // wrong service. It stays in the file until the user removes it, or accepts the same failure again.
@@ -82,7 +91,7 @@
 //
 //   - an entry's identity contains no line number, broker or time
 //   - no explanation changes what an entry accepts
-//   - no location proves an early commit, except for an entry from an earlier release
+//   - no location proves an early commit, except for an entry without under
 //   - adding an entry preserves the user's comments and line endings
 //
 // Not here: the runs that try an entry (sim/service/search, sim/service/failure), and the identity of a failure

@@ -44,18 +44,17 @@ type Entry struct {
 	// Unproven says that some records in these situations do not prove the cause.
 	Unproven bool             `yaml:"unproven,omitempty"`
 	Needs    []service.Family `yaml:"needs,omitempty,flow"`
-	// Under has the smallest sets of families of faults under which the mistake has occurred. An early commit always has it, unless it
-	// is from version 1.
+	// Under has the smallest sets of families of faults under which the mistake has occurred. A run's early commit always has it.
 	Under [][]service.Family `yaml:"under,omitempty,flow"`
 
-	// Only the first release wrote these: the files of a bug by their roles, and the scenarios of a warning.
+	// Code and Only are stored forms of At and Situations; see older.go.
 	Code map[string][]string `yaml:"code,omitempty,flow"`
 	Only []string            `yaml:"only,omitempty"`
 	// Pipeline says that the run lost a record among several services, or behind a retry topic. Only offers store it.
 	Pipeline bool `yaml:"pipeline,omitempty"`
 
 	Seed uint64 `yaml:"seed"`
-	// Version is the service.Version that wrote the entry, or 0 before version 3. Observed has the signs of all its runs.
+	// Version is the service.Version that wrote the entry. Observed has the signs of all its runs.
 	Version  int             `yaml:"version,omitempty"`
 	Observed []identity.Sign `yaml:"observed,omitempty,flow"`
 	Faults   string          `yaml:"faults,omitempty"` // as --faults takes them
@@ -65,15 +64,16 @@ type Entry struct {
 	Drawn   Drawn `yaml:"-"`
 	// Since is the first service.Version whose search had this run.
 	Since int `yaml:"-"`
-	// NewlyOdd says that earlier releases called this loss of an unusual record a silent loss.
-	NewlyOdd bool `yaml:"-"`
+	// PartOfOdd says that the lost record belongs to an unusual input, but is not a varied record. It matches either harm.
+	PartOfOdd bool `yaml:"-"`
 	// Window is that of the sudden kill of the run, or nil. Source, unless it is nil, has the situation of the run without that kill.
 	Window *service.Window `yaml:"-"`
 	Source *Entry          `yaml:"-"`
 
-	// Only a converted entry has these. AnyPlace says that its release recorded no location, or chose it by a cause. ProvesLine says that
-	// it accepted the failure in any scenario in which the code showed the same line.
-	AnyPlace, ProvesLine bool `yaml:"-"`
+	// Problems, if it is not empty, has all values of Known that the entry matches.
+	Problems []string `yaml:"-"`
+	// ByCause says that the file has no observed: for the entry, so its signs were inferred from its cause.
+	ByCause bool `yaml:"-"`
 
 	amongAll bool // one reason is for all mistakes of a trial, so it replaces no earlier one
 }
@@ -124,7 +124,12 @@ func (e Entry) String() string {
 
 // Place names the code of the mistake. It is "" if that is not known.
 func (e Entry) Place() string {
-	return strings.Join(xslices.Union(xslices.Map(e.At, Place.String)), " and ")
+	return strings.Join(xslices.Union(xslices.Map(e.places(), Place.String)), " and ")
+}
+
+// places returns At without the wildcard.
+func (e Entry) places() []Place {
+	return xslices.Filter(e.At, func(p Place) bool { return p.Role != "" || !p.WholeFile })
 }
 
 // Title returns the name of the mistake with its place.
@@ -141,7 +146,7 @@ func (e Entry) ID() string {
 func (e Entry) identity() string {
 	key := fmt.Sprintln(e.Trial, e, len(e.Only) > 0)
 	if e.IsExact() {
-		return key + fmt.Sprintln(e.Step, e.Harm, xslices.Map(e.At, func(p Place) string { return fmt.Sprintln(p.Role, p, compact(p.Call)) }))
+		return key + fmt.Sprintln(e.Step, e.Harm, xslices.Map(e.places(), func(p Place) string { return fmt.Sprintln(p.Role, p, compact(p.Call)) }))
 	} else if e.Known == "" {
 		key += fmt.Sprintln(e.Step, e.Needs)
 	}

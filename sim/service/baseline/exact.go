@@ -16,7 +16,10 @@ const Dropped identity.Cause = "dropped-after-error"
 
 // IsExact reports whether an entry is limited to its situations, its harm and its place.
 func (e Entry) IsExact() bool {
-	return e.Harm != "" || len(e.Situations) > 0 || len(e.At) > 0 && !e.At[0].WholeFile
+	if e.Harm == "" && len(e.At) > 0 {
+		return !e.At[0].WholeFile
+	}
+	return e.Harm != "" || len(e.Situations) > 0
 }
 
 // isLimited reports whether an entry accepts an early commit only where it has lost records before.

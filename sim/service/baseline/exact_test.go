@@ -35,6 +35,7 @@ var changes = map[string]func(*Entry){
 	"default":   func(e *Entry) { e.At, e.Located = []Place{{Role: settingRole}}, false },
 	"setting":   func(e *Entry) { e.At = []Place{{Role: settingRole, File: "a.py", Call: "reset = latest"}} },
 	"consumer":  func(e *Entry) { e.Known = "librdkafka-5586" },
+	"frozen":    func(e *Entry) { e.Known = "kafka-go-frozen-broker" },
 	"producer":  func(e *Entry) { e.Known = "librdkafka-5456" },
 }
 
@@ -42,7 +43,7 @@ var consumed = []identity.Sign{identity.Consumed}
 
 // loaded returns an entry as Read does, if a release before version 3 has stored it.
 func loaded(e Entry) Entry {
-	e.Observed = nil
+	e.Version, e.Observed = 0, nil
 	return e.converted()
 }
 
@@ -85,9 +86,12 @@ func TestAStoredEntryKeepsItsMeaning(t *testing.T) {
 	if len(List{old}.Notes()) != 1 || !old.Covers(dropped("unlisted")) || !old.CoversFurther(dropped("refusal")) || old.CoversFurther(dropped("file")) {
 		t.Error("it must accept each situation, but only its files")
 	}
-	old.Known = "a known bug of librdkafka"
-	if !old.Covers(dropped("consumer")) {
-		t.Error("it must accept a problem by its name")
+	named := loaded(changed(func(e *Entry) { e.Accepted, e.Known = "later", "a known bug of librdkafka" }))
+	if !named.Covers(dropped("consumer")) || named.Covers(dropped("")) || named.Covers(dropped("frozen")) {
+		t.Error("it must accept the problems with its name, and nothing else")
+	}
+	if !old.Covers(dropped("frozen")) || old.Covers(dropped("consumer")) {
+		t.Error("it must accept only the problems that had no name then")
 	}
 }
 

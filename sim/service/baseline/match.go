@@ -7,61 +7,65 @@ import (
 	"trial/internal/data/xslices"
 	"trial/sim/service"
 	"trial/sim/service/identity"
-	"trial/sim/service/known"
 )
 
 // An entry matches the identity of a failure. No match may depend on its explanation.
 
 // Covers reports whether e matches the mistake seen in a run.
 func (e Entry) Covers(seen Entry) bool {
-	if seen.NewlyOdd && e.IsSilentLoss() {
+	if seen.PartOfOdd && e.IsSilentLoss() {
 		seen.Harm = e.Harm
 	}
-	if e.IsWeakness() { // a bug of the service can have the same facts, and must not hide behind it
+	switch {
+	case e.IsWeakness(): // a bug of the service can have the same facts, and must not hide behind it
 		return e.Known == seen.Known && e.hasSymptomOf(seen)
-	} else if e.mayBlameOther(seen) {
+	case e.mayBlameOther(seen), !e.IsExact() && len(e.Situations) > 0 && !slices.Contains(e.Situations, seen.Situation):
 		return false
-	} else if seen.Kind == identity.Looping && e.Kind != identity.Looping {
+	case seen.Kind == identity.Looping && e.Kind != identity.Looping:
 		return e.coversLoop(seen)
-	} else if e.Accepted == "" || !e.IsExact() {
-		return e.coversAnywhere(seen)
-	} else if e.Version == 0 && e.Known != "" && e.Known != seen.Known { // it has no signs of its own that could tell another problem from it
+	case !e.hasSymptomOf(seen) || !e.allowsProblem(seen.Known):
 		return false
+	case e.Known != "" && (e.Known == seen.Known || len(e.Problems) > 0): // a library's bug has its own evidence, under any faults
+		return true
+	case e.Accepted != "" && e.IsExact():
+		return e.hasFactsOf(seen) && e.allowsScenario(seen)
 	}
-	isKnown := e.Known != "" && e.Known == seen.Known && e.hasSymptomOf(seen) // a library's bug has its own evidence
-	return isKnown || e.hasFactsOf(seen) && e.allowsScenario(seen)
+	return e.hasFactsOf(seen) && e.allowsFaults(seen)
 }
 
-// coversAnywhere is for entries that no list of scenarios limits: regression cases, warnings, and the entries of the first release.
-func (e Entry) coversAnywhere(seen Entry) bool {
-	isSameProblem := e.Known == seen.Known || e.Known == known.NameOf(seen.Known) && e.Known != "" || e.Known == "" && slices.Contains(unnamedProblems, seen.Known)
-	switch {
-	case !isSameProblem || !e.hasSymptomOf(seen) || len(e.Only) > 0 && !slices.Contains(e.Only, seen.Situation):
-		return false
-	case e.Known != "": // its evidence is the same under all faults
-		return true
-	case seen.Window != nil && e.Accepted != "" && slices.Contains(e.Needs, service.Ends):
-		return e.hasFactsOf(seen)
+// allowsProblem reports whether the entry can match a failure with a known problem, or with none. Accepted facts in an accepted scenario
+// need no particular one.
+func (e Entry) allowsProblem(id string) bool {
+	if len(e.Problems) > 0 {
+		return slices.Contains(e.Problems, id)
 	}
-	return e.hasFactsOf(seen) && (e.MayOccurUnder(seen.Needs) || e.Cause != "" && (seen.isSpecific() && !slices.Contains(seen.Observed, identity.Failed) || e.isEarly() && seen.isEarly()) || e.hasLineOf(seen))
+	return e.Known == id || e.Accepted != "" && e.IsExact()
+}
+
+// allowsFaults is for the entries that match by their faults, and not by scenarios: regression cases, warnings, and those that aren't exact.
+func (e Entry) allowsFaults(seen Entry) bool {
+	showsCause := e.Cause != "" && seen.isSpecific() && !slices.Contains(seen.Observed, identity.Failed) || e.isEarly() && seen.isEarly()
+	isWindow := seen.Window != nil && e.Accepted != "" && slices.Contains(e.Needs, service.Ends)
+	return e.MayOccurUnder(seen.Needs) || showsCause || isWindow || e.hasLineOf(seen)
 }
 
 // isEarly reports whether the work on a lost record went on after its commit. The ledger shows that without any explanation.
 func (e Entry) isEarly() bool { return e.Cause == identity.EarlyRelease }
 
-// CoversFurther reports whether an entry without a list of scenarios covers a further record, after it has covered one in the same round.
+// CoversFurther reports whether an entry that isn't exact covers a further record, after it has covered one in the same round. Only some
+// records of a round prove their cause.
 func (e Entry) CoversFurther(seen Entry) bool {
 	return !e.IsExact() && e.hasFactsOf(seen)
 }
 
 // coversLoop is for an entry with the symptom that a loop has when the run goes on: a stall, crashes, rebalances, or a Go test whose wait
-// times out. Which limit comes first is chance, and earlier releases had none for loops.
+// times out. Which limit comes first is chance.
 func (e Entry) coversLoop(seen Entry) bool {
 	isStall := e.Kind == identity.Lost && (e.Harm == identity.Standstill.Name() || e.Harm == "" && e.Cause == "" && (e.Step == "" || e.Step == "delivery"))
 	if !isStall && !slices.Contains([]identity.Symptom{identity.Crashing, identity.Rebalancing, identity.Stopped, identity.NotWorking}, e.Kind) || !agree(e.Service, seen.Service) {
 		return false
 	} else if !e.IsExact() {
-		return includes(seen.Needs, e.Needs) && (len(e.Only) == 0 || slices.Contains(e.Only, seen.Situation))
+		return includes(seen.Needs, e.Needs)
 	}
 	return e.allowsScenario(seen)
 }
@@ -74,16 +78,14 @@ func (e Entry) hasSymptomOf(seen Entry) bool {
 func (e Entry) hasFactsOf(seen Entry) bool {
 	seen.Cause = ""
 	isOdd := func(x Entry) bool { return x.Harm == identity.OddLoss.Name() } // the workload has made that record unusual
-	return e.hasSymptomOf(seen) && includes(e.Observed, seen.Observed) && (e.Harm == "" || isOdd(e) == isOdd(seen)) && (e.AnyPlace || !e.isElsewhere(seen))
+	return e.hasSymptomOf(seen) && includes(e.Observed, seen.Observed) && (e.Harm == "" || isOdd(e) == isOdd(seen)) && !e.isElsewhere(seen)
 }
 
 func (e Entry) allowsScenario(seen Entry) bool {
 	switch {
-	case slices.ContainsFunc(seen.Situations, e.Lists), e.hasLineOf(seen):
+	case slices.ContainsFunc(seen.Situations, e.Lists), e.hasLineOf(seen), e.hasCauseOf(seen):
 		return true
-	case e.predates(seen) && (e.Version > 0 || e.isEarly() || !seen.isEarly() || e.MayOccurUnder(seen.Needs)):
-		return true
-	case e.ProvesLine && e.isEarly() == seen.isEarly() && (e.isEarly() && e.cannotList(seen) || seen.Located && (e.AnyPlace && e.MayOccurUnder(seen.Needs) || e.hasFilesOf(seen))):
+	case e.predates(seen) && (!e.ByCause || e.isEarly() || !seen.isEarly() || e.MayOccurUnder(seen.Needs)):
 		return true
 	case seen.Window == nil:
 		return e.cannotList(seen) && (seen.isSpecific() || e.MayOccurUnder(seen.Needs))
@@ -111,9 +113,24 @@ func (e Entry) hasLineOf(seen Entry) bool {
 	return seen.Located && seen.isSpecific() && hasPlaces(lines, seen.At)
 }
 
-// hasFilesOf reports whether a run went wrong at lines that the entry names.
-func (e Entry) hasFilesOf(seen Entry) bool {
-	return hasPlaces(xslices.Filter(e.At, func(p Place) bool { return p.File != "" }), seen.At)
+// hasCauseOf reports whether a run proves the cause of an entry that has only that: at the entry's lines, under its faults if it matches
+// any line, or by an early commit under faults that it cannot list.
+func (e Entry) hasCauseOf(seen Entry) bool {
+	if !e.ByCause || e.Cause == "" || e.isLimited() || e.isEarly() != seen.isEarly() {
+		return false
+	}
+	lines := xslices.Filter(e.At, func(p Place) bool { return p.File != "" || p.WholeFile && e.MayOccurUnder(seen.Needs) })
+	return seen.Located && hasPlaces(lines, seen.At) || e.isEarly() && e.cannotList(seen)
+}
+
+// predates reports whether the search that wrote an entry lacked the scenario or the timing of a run.
+func (e Entry) predates(seen Entry) bool { return seen.Since > max(e.Version, 1) }
+
+// CoversOnlyByAge reports whether an entry covers a run only because its scenario or timing is newer than the entry.
+func (e Entry) CoversOnlyByAge(seen Entry) bool {
+	old := seen
+	old.Since = 0
+	return e.predates(seen) && e.Covers(seen) && !e.Covers(old)
 }
 
 // cannotList reports whether the faults of a run were drawn anew.
@@ -157,7 +174,7 @@ func (l List) WhyNew(seen Entry) (why string) {
 			return fmt.Sprintf("%s has an entry for %s from an earlier release, which may name the wrong service of this pipeline, "+
 				"so it accepts nothing; if this is the bug that you accepted, %s", FileName, e.Title(), howToRefresh)
 		case !e.IsExact():
-			if e.hasSymptomOf(seen) && !e.AnyPlace && e.isElsewhere(seen) {
+			if e.hasSymptomOf(seen) && e.isElsewhere(seen) {
 				difference = " only in the files after code:"
 			}
 		case e.hasFactsOf(seen) && e.isLimited():

@@ -1,7 +1,6 @@
 package baseline
 
 import (
-	"cmp"
 	"slices"
 
 	"trial/internal/data/xslices"
@@ -9,20 +8,32 @@ import (
 	"trial/sim/linux/exits"
 	"trial/sim/service"
 	"trial/sim/service/identity"
+	"trial/sim/service/known"
 	"trial/sim/verdict"
 )
 
-// version returns the service.Version that wrote an entry.
-func (e Entry) version() int { return cmp.Or(e.Version, e.guessedVersion()) }
+// This file converts the entries that earlier releases stored. Read does that once, and the file on disk doesn't change.
 
-// predates reports whether the search that wrote an entry lacked the scenario or the timing of a run.
-func (e Entry) predates(seen Entry) bool { return seen.Since > e.version() }
-
-// CoversOnlyByAge reports whether an entry covers a run only because its scenario or timing is newer than the entry.
-func (e Entry) CoversOnlyByAge(seen Entry) bool {
-	old := seen
-	old.Since = 0
-	return e.predates(seen) && e.Covers(seen) && !e.Covers(old)
+// converted returns an entry in the terms that runs have. One without a version has a cause and a step in place of signs, may have files
+// in place of lines, and may name a known problem in another way.
+func (e Entry) converted() Entry {
+	if e.Version > 0 || e.isOfBroker() {
+		return e
+	}
+	isExact, at := e.IsExact(), []Place(nil)
+	if e.Version, e.Problems = e.guessedVersion(), e.possibleProblems(); !e.FailsNoRun() {
+		e.Observed, e.ByCause = xslices.Union(e.Observed, e.possibleSigns()), true
+	}
+	switch _, hasOwnSigns := signsOfCause[e.Cause]; {
+	case !isExact && !e.FailsNoRun() && e.Accepted != "" && len(e.Code) > 0:
+		at = wholeFiles(e.Code)
+	case !isExact, e.Harm != "" && e.Kind == identity.Lost && e.Cause != "" && !hasOwnSigns: // such a cause chose another line than a run has
+		at = []Place{{WholeFile: true}}
+	}
+	if e.At = slices.Concat(e.At, at); !isExact {
+		e.Situations = e.Only
+	}
+	return e
 }
 
 // mayBlameOther reports whether an accepted entry may name another service than the one whose bug it was recorded for. Only a run shows
@@ -42,16 +53,17 @@ func RefreshNote() verdict.Note {
 		"but may hide a new bug; to refresh the file, %s", FileName, howToRefresh)
 }
 
-// Notes returns a note if entries keep the wider rules of a release that wrote no version.
+// Notes returns a note if entries lack something that limits those which Trial writes today.
 func (l List) Notes() []verdict.Note {
 	n := xslices.Count(l.Accepted(), func(e Entry) bool {
-		isWide := !e.IsExact() || e.isEarly() && e.Known == "" && !e.isLimited() || e.Kind == identity.WrongResult && e.Version == 0
-		return isWide && !e.FailsNoRun() && !e.isOfBroker()
+		isWide := !e.IsExact() || e.isEarly() && e.Known == "" && !e.isLimited() || e.Kind == identity.WrongResult && e.ByCause
+		isSkip := e.IsSilentLoss() && e.Known == "" && (slices.Contains(e.Observed, identity.Reset) || slices.Contains(e.Observed, identity.Unread))
+		return (isWide || isSkip && e.Service == "" && e.Step == "") && !e.FailsNoRun() && !e.isOfBroker()
 	})
 	if n == 0 {
 		return nil
 	}
-	return []verdict.Note{verdict.Notef(OldBaseline, "%s accepts %s without a situations:, under: or observed: list, which may hide new bugs; to tighten that, %s",
+	return []verdict.Note{verdict.Notef(OldBaseline, "%s accepts %s without situations:, under:, observed: or service:, which may hide new bugs; to tighten that, %s",
 		FileName, phrase.Count(n, "failure"), howToRefresh)}
 }
 
@@ -64,8 +76,18 @@ func (e Entry) guessedVersion() int {
 	return 1
 }
 
-// unnamedProblems were plain failures in some releases, so their entries lack the id.
-var unnamedProblems = []string{"librdkafka-static-fenced", "kafka-go-frozen-broker", "kafkajs-frozen-broker"}
+// possibleProblems returns the ids of the known problems that an entry without a version stands for, or nil if the usual rule applies.
+func (e Entry) possibleProblems() []string {
+	switch {
+	case e.Known != "" && e.Accepted != "" && e.IsExact(): // it has no signs of its own that could tell another problem from it
+		return []string{e.Known}
+	case e.Known != "":
+		return append(xslices.Filter(known.IDs(), func(id string) bool { return known.NameOf(id) == e.Known }), e.Known)
+	case e.Accepted == "" || !e.IsExact(): // these were plain failures in version 1
+		return []string{"", "librdkafka-static-fenced", "kafka-go-frozen-broker", "kafkajs-frozen-broker"}
+	}
+	return nil
+}
 
 // The signs that a failure can have, by the cause that an entry without a version has, or else by its step.
 var (
@@ -85,15 +107,11 @@ var (
 	}
 )
 
-// converted returns an entry in the terms that runs have. One without a version has a cause and a step in place of signs, and may have
-// files in place of lines. The file does not change.
-func (e Entry) converted() Entry {
-	if e.Version > 0 || e.FailsNoRun() || e.isOfBroker() {
-		return e
-	}
+// possibleSigns returns the signs that the failure of an entry can have.
+func (e Entry) possibleSigns() []identity.Sign {
 	signs, isListed := signsOfCause[e.Cause]
 	if !isListed || e.Unproven || !e.IsExact() { // it also stood for records that did not prove its cause
-		signs = slices.Concat(signs, e.possibleSigns())
+		signs = slices.Concat(signs, e.signsWithoutCause())
 	}
 	if e.Cause == "starts-at-end" && len(e.At) == 0 { // the only sign of a share group
 		signs = append(slices.Clip(signs), identity.Consumed)
@@ -101,12 +119,7 @@ func (e Entry) converted() Entry {
 	if e.Kind == identity.WrongResult {
 		signs = append(slices.Clip(signs), identity.TooHigh, identity.TooLow, identity.MissingRows, identity.ExtraRows)
 	}
-	e.Observed, e.ProvesLine = xslices.Union(e.Observed, signs), e.Cause != "" && !e.isLimited()
-	e.AnyPlace = !e.IsExact() || e.Kind == identity.Lost && e.Cause != "" && !isListed
-	if e.Accepted != "" && !e.IsExact() && len(e.Code) > 0 {
-		e.At, e.AnyPlace = wholeFiles(e.Code), false
-	}
-	return e
+	return signs
 }
 
 // wholeFiles returns the places for the files of some roles. Runs with one bug show different roles, so the others may be in any of them.
@@ -124,8 +137,8 @@ func wholeFiles(byRole map[string][]string) (at []Place) {
 	return at
 }
 
-// possibleSigns returns those of a failure without a cause at the step of the entry.
-func (e Entry) possibleSigns() []identity.Sign {
+// signsWithoutCause returns those of any failure at the step of the entry.
+func (e Entry) signsWithoutCause() []identity.Sign {
 	if e.Kind == identity.Repeated {
 		return []identity.Sign{identity.Redelivered, identity.DeliveredOnce}
 	}

@@ -77,6 +77,24 @@ func TestEachStoredFileAcceptsItsBugAndNoOther(t *testing.T) {
 	}
 }
 
+func TestConvertingAnEntryKeepsItsIDAndItsTitle(t *testing.T) {
+	unwatched, rewinds := dropped("unwatched"), dropped("")
+	unwatched.Cause, rewinds.Cause = "no-rewind", "no-rewind"
+	for _, e := range []Entry{loss, changed(func(e *Entry) { e.Only = []string{"a kill"} }), dropped(""), unwatched, rewinds} {
+		if got := loaded(e); got.ID() != e.ID() || got.Title() != e.Title() || got.IsExact() != e.IsExact() {
+			t.Errorf("%+v has become %+v", e, got)
+		}
+	}
+}
+
+func TestAnEntryForASkipWithoutAServiceGetsANote(t *testing.T) {
+	old := observed("unwatched reset")
+	old.Service, old.Step = "", ""
+	if len(List{old}.Notes()) != 1 || !old.Covers(observed("unwatched reset")) || len(List{observed("unwatched reset")}.Notes()) != 0 {
+		t.Error("it must accept its bug, and only it needs a note")
+	}
+}
+
 func TestAnOlderEntryAcceptsNoLossInAPipelineUntilItIsRecordedAgain(t *testing.T) {
 	for _, version := range []int{0, service.PipelinesTraced - 1} {
 		for _, blamed := range []string{"app", "relay"} {

@@ -16,7 +16,7 @@ type Place struct {
 	// Call is as in the source. A handler has the call that it guards, and an unusual line has its condition.
 	Call string `yaml:"call,omitempty"`
 
-	// WholeFile says that the place stands for every line of its file that has the role.
+	// WholeFile says that the place stands for every line of its file that has the role. An empty file or role matches any.
 	WholeFile bool `yaml:"-"`
 
 	// These say what the file does not have any more; see List.InSource.
@@ -53,7 +53,7 @@ func (p Place) is(seen Place) bool {
 	sameCall := compact(p.Call) == compact(seen.Call) || p.lacksCall && (p.Role == settingRole || callee(p.Call) == callee(seen.Call))
 	switch {
 	case p.WholeFile:
-		return p.Role == seen.Role && (sameFile || seen.File == "")
+		return agree(p.Role, seen.Role) && (sameFile || seen.File == "")
 	case p.Role != seen.Role || !sameCall:
 		return false
 	case sameFile:

@@ -24,8 +24,8 @@ func (f *Failure) Harm() Harm {
 	return identity.HarmOf(f.Kind, f.Missing(), f.id.Gone && !onlyLate, f.ofVaried || f.BelongsToOdd)
 }
 
-// IsNewlyOdd reports whether the harm is OddLoss, and earlier releases called it SilentLoss.
-func (f *Failure) IsNewlyOdd() bool { return f.Harm() == OddLoss && !f.ofVaried }
+// IsPartOfOdd reports whether the harm is OddLoss only because the record belongs to an unusual input.
+func (f *Failure) IsPartOfOdd() bool { return f.Harm() == OddLoss && !f.ofVaried }
 
 // InPipeline reports whether the failure is a loss among records that pass through several services, or a retry topic.
 func (f *Failure) InPipeline() bool { return f.id.InPipeline }

@@ -15,7 +15,7 @@ import (
 // MistakeOf returns the mistake of a failure under faults of some families. problem is nil unless it explains the failure.
 func MistakeOf(f *promise.Failure, needs []service.Family, problem *known.Problem) baseline.Entry {
 	e := baseline.Of(f.Mistake(needs))
-	e.Observed, e.Harm, e.NewlyOdd, e.Pipeline = f.Observed, f.Harm().Name(), f.IsNewlyOdd(), f.InPipeline()
+	e.Observed, e.Harm, e.PartOfOdd, e.Pipeline = f.Observed, f.Harm().Name(), f.IsPartOfOdd(), f.InPipeline()
 	if f.Weakness != nil {
 		e.Known = string(f.Weakness.Kind)
 	} else if problem != nil {

@@ -32,7 +32,7 @@ func TestEachStoredBaselineAcceptsALossInAnAdvisoryScenario(t *testing.T) {
 			}
 		}
 		odd := *e
-		odd.Harm, odd.NewlyOdd = "odd-loss", true
+		odd.Harm, odd.PartOfOdd = "odd-loss", true
 		if !e.Covers(odd) {
 			t.Errorf("%s doesn't accept the loss with its new harm", format)
 		}

@@ -50,7 +50,7 @@ func (s *Search) confirmedWide(ctx context.Context, a Attempt) *Outcome {
 	}
 	o := s.confirmed(ctx, a)
 	needsDeadline := s.HasDeadline && !a.Situation.Round.LiftsDeadline()
-	// The entry may be from a release that has tried this situation at the usual size.
+	// An entry accepts scenarios that are newer than it, and this one may be new only in its size.
 	isUnlisted := func(x Acceptance) bool { return x.Entry.IsExact() && !x.Entry.Lists(s.hide(a.Situation.Name)) }
 	if !o.isGreen() || !needsDeadline && !slices.ContainsFunc(o.Met.Accepted, isUnlisted) {
 		return o
