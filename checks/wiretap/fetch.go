@@ -89,6 +89,16 @@ func (t *Tap) LeavesOut(machine string, p Partition, since time.Duration) (fetch
 	return fetches
 }
 
+// FetchesAt reports whether the latest fetch on a connection of a machine came after a time, and asked for an offset of a partition.
+func (t *Tap) FetchesAt(machine string, p Partition, offset int64, after time.Duration) bool {
+	for _, c := range t.conns { // unordered: any
+		if next, has := c.fetching[p]; has && next == offset && t.machines[c.client] == machine && c.fetched >= after {
+			return true
+		}
+	}
+	return false
+}
+
 // fetched adds the records that a consumer passes to its user. Records below the offset next, control records and records
 // of aborted transactions are not among them. A consumer stops at a corrupt batch.
 func (t *Tap) fetched(at time.Duration, k readerKey, next int64, committed bool, rp *kmsg.FetchResponseTopicPartition) {

@@ -102,12 +102,12 @@ func firstStep(x *ledger.Loss) step {
 	}
 	switch s := x.Skip; {
 	case s == nil:
-	case s.KeptPosition || s.IsReset():
-		add(s.Began.At, AtDelivery, s.Began.Machine)
-	case s.LostTail != nil:
+	case s.LostTail != nil && !s.KeptPosition:
 		add(s.LostTail.Election.At, AtDelivery, "")
 	case s.LostCommit != nil:
 		add(s.Began.At, AtDelivery, "")
+	default:
+		add(s.Began.At, AtDelivery, s.Began.Machine)
 	}
 	if n := len(x.Shares); n > 0 {
 		all = append(all, shareStep(x.Shares[n-1]))

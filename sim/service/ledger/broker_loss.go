@@ -122,7 +122,14 @@ type LostCommit struct {
 
 func (p *Partition) jump(began *ClientEvent) *Skip {
 	x := &Skip{Began: began}
-	if x.Lookup, x.End = p.Lookups(began); x.Lookup != nil && x.End != nil {
+	if x.Lookup, x.End = p.Lookups(began); x.Lookup == nil || x.End == nil {
+		return x
+	}
+	// A consumer that seeks at an assignment doesn't ask its group, so its last lookup belongs to an earlier one.
+	if left := p.Next(x.Lookup.At+1, By(began.Machine, history.Revoked, history.Lost)); left != nil && left.At <= x.End.At ||
+		!p.IsSameProcess(began.Machine, x.Lookup.At, x.End.At) {
+		x.Lookup = nil
+	} else {
 		x.LostCommit = p.lostCommit(p.Last(x.Lookup.At, Confirmed), x.Lookup)
 	}
 	return x

@@ -154,7 +154,7 @@ func (x *Loss) traceDelivered() {
 	if x.Work = (Work{x.Got.Machine, x.Got.At, Forever}); commit != nil {
 		x.Work.To = commit.At
 	}
-	if x.traceOutput() || x.traceRestart(commit) {
+	if x.traceOutput() || x.traceRestart(commit) || x.traceSeek() {
 		return
 	}
 	if x.Held = commit == nil; commit != nil {
@@ -195,6 +195,22 @@ func (x *Loss) traceRestart(commit *ClientEvent) bool {
 		x.Skip, x.Work.To = x.jump(began), ended
 	case began != commit:
 		x.Restarted = began
+	}
+	return x.Skip != nil
+}
+
+// traceSeek reports whether a consumer moved to the end of the partition after the last delivery, and before any commit past the record.
+func (x *Loss) traceSeek() bool {
+	r, got := x.Record, x.Got
+	ended := x.FirstEnd(got.Machine, got.At)
+	began := x.Next(got.At, func(e *ClientEvent) bool { // without a group, a new process at the old position shows only in its fetches
+		return Beyond(r, history.Positioned)(e) || e.At > ended && Beyond(r, history.ListDone)(e) && x.Tap.FetchesAt(e.Machine, e.In, e.Offset, e.At)
+	})
+	if began == nil || began.At > x.Work.To || x.Restarted != nil {
+		return false
+	}
+	if looked, end := x.Lookups(began); end != nil && end.At > got.At && (looked == nil || looked.Offset <= r.Offset) {
+		x.Skip, x.Work.To = x.jump(began), min(ended, began.At)
 	}
 	return x.Skip != nil
 }
