@@ -28,8 +28,8 @@ func newCollect() *cobra.Command {
 any number of machines into one report. It groups failures by rule, lists the
 fastest found first, and shows the smallest plan for each. It ignores lines from
 other programs and the prefixes of kubectl logs --prefix. Exit status: 1 if a
-run failed or a shard is missing or incomplete; 3 if a shard didn't finish its
-required runs.
+run failed, or a shard is missing, incomplete or from a different hunt; 3 if a
+shard didn't finish its required runs.
 
 For "simrun try --shard" it reads the artifact folders or the --json output, and
 prints the report for the whole test. It fails if a shard is missing or ran with
@@ -125,6 +125,9 @@ func printCollected(out *cli.Screen, r *hunt.Report) {
 	}
 	for _, text := range r.Errors {
 		out.Say(4, text)
+	}
+	if len(r.Differences) > 0 {
+		out.Say(4, strings.Join(r.Differences, "\n")+"\nremove the output of earlier hunts, or run all shards again with the same build and flags")
 	}
 	if len(r.Missing) > 0 {
 		out.Say(4, "no output from: "+strings.Join(r.Missing, ", "))

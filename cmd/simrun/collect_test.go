@@ -141,6 +141,27 @@ func TestPercentRoundsUp(t *testing.T) {
 	}
 }
 
+func TestCollectRefusesAShardOfAnotherHunt(t *testing.T) {
+	shard := func(flags string) string {
+		_, out, _ := simrun(t, strings.Fields("hunt --json --seeds 1 --virtual 1s --scenario calm --shard "+flags)...)
+		return fileWith(t, out)
+	}
+	first, second, otherSeeds := shard("0/2"), shard("1/2 --jobs 1 --first-seed 1"), shard("1/2 --first-seed 7")
+	undigested := fileWith(t, `{"shard":"1/2","seed":"0x1","hash":"0x1","verdict":"pass"}`+"\n"+`{"type":"summary","shard":"1/2","runs":1}`)
+	for want, files := range map[string][]string{
+		"No failure in 2 runs":                      {first, second},
+		"No failure in 4 runs":                      {first, second, shard("0/2 --first-seed 7"), otherSeeds},
+		"differs from shard 0/2 in --first-seed":    {first, otherSeeds},
+		"differs from shard 0/2 in --acks":          {first, second, shard("1/2 --acks all")},
+		"--virtual and the version of Trial remove": {first, undigested},
+	} {
+		code, out, errs := simrun(t, append([]string{"collect"}, files...)...)
+		if (code == cli.ExitPass) != strings.HasPrefix(want, "No failure") || !strings.Contains(trytest.Unbroken(out), want) {
+			t.Errorf("exit %d, no %q in:\n%s%s", code, want, out, errs)
+		}
+	}
+}
+
 func TestAnIncompleteHuntIsNoSuccess(t *testing.T) {
 	const (
 		start   = `{"type":"start","shard":"0/1"}` + "\n"

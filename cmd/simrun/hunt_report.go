@@ -20,6 +20,7 @@ import (
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/situation"
+	"trial/sim/service/digest"
 	"trial/sim/service/failure"
 )
 
@@ -96,6 +97,7 @@ type (
 		Engine      string `json:"engine,omitempty"`
 
 		Covered *situation.Summary `json:"covered,omitempty"`
+		Digest  *digest.Digest     `json:"digest,omitempty"` // of a shard
 		failure.Summary
 	}
 )
@@ -227,7 +229,7 @@ func (r *huntReport) summary(interrupted bool) {
 	h := r.hunt
 	probes, rules := h.Missing()
 	if r.json {
-		s := summaryJSON{r.progressJSON("summary"), map[string]int{}, []string{}, []string{}, h.Facts().Undone, h.Broken, interrupted, r.engine, h.Search.Covered(), h.Summary}
+		s := summaryJSON{r.progressJSON("summary"), map[string]int{}, []string{}, []string{}, h.Facts().Undone, h.Broken, interrupted, r.engine, h.Search.Covered(), r.shards.digest, h.Summary}
 		for _, f := range h.Failures {
 			s.Kinds[f.Kind] = f.Times
 		}

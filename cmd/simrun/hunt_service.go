@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -12,6 +13,7 @@ import (
 	"trial/cmd/simrun/internal/hunt"
 	"trial/internal/cli"
 	"trial/sim/cluster/plan"
+	"trial/sim/service/digest"
 	"trial/try/command"
 )
 
@@ -40,6 +42,10 @@ func (h *huntCommand) runService(cmd *cobra.Command, found *hunt.Hunt) error {
 	out.start()
 	out.oneSearch = len(seeds.Trial.Situations) > 0
 	seeds.Open(ctx, status.Does)
+	var endDigest func() *digest.Digest
+	if h.shards.digest != nil {
+		endDigest = seeds.BeginDigest()
+	}
 	err = hunt.RunSeeds(ctx, found, seeds.Choose, func(x command.HuntRun) error { return out.serviceRan(ctx, seeds, x) })
 	all, unreported := seeds.Close(ctx)
 	status.End()
@@ -47,6 +53,11 @@ func (h *huntCommand) runService(cmd *cobra.Command, found *hunt.Hunt) error {
 		return err
 	}
 	found.Undone = all.Undone
+	if endDigest != nil {
+		flags := h.shards.digest
+		h.shards.digest = endDigest()
+		maps.Copy(h.shards.digest.Given, flags.Given)
+	}
 	if seeds.Trial.OtherEngine() {
 		h.engine = seeds.Trial.Engine
 	}

@@ -4,12 +4,14 @@ import (
 	"context"
 	"io"
 	"os"
+	"runtime/debug"
 	"slices"
 
 	"github.com/spf13/pflag"
 
 	"trial/cmd/simrun/internal/hunt"
 	"trial/sim/cluster/scenario"
+	"trial/sim/service/digest"
 	"trial/try/command"
 )
 
@@ -19,6 +21,8 @@ type shardFlags struct {
 	index    int
 	manifest bool
 	job      hunt.Job
+	// digest has what all shards of the hunt must have in common. It is nil without --shard.
+	digest *digest.Digest
 }
 
 func (s *shardFlags) register(f *pflag.FlagSet) {
@@ -51,7 +55,22 @@ func (s *shardFlags) parse(f *pflag.FlagSet) (err error) {
 		return nil
 	}
 	s.index, err = hunt.ParseShard(s.shard)
+	s.digest = digestOf(f)
 	return err
+}
+
+// notCompared are the flags that may differ between the shards of a hunt. For --try, the content of its file counts.
+var notCompared = []string{"shard", "for", "jobs", "json", "corpus", "unreached", "try"}
+
+func digestOf(flags *pflag.FlagSet) *digest.Digest {
+	info, _ := debug.ReadBuildInfo()
+	d := &digest.Digest{Given: map[string]digest.Sum{digest.VersionOfTrial: digest.SumOf(versionOf(info).Version)}}
+	flags.Visit(func(f *pflag.Flag) {
+		if value := f.Value.String(); value != f.DefValue && !slices.Contains(notCompared, f.Name) {
+			d.Given["--"+f.Name] = digest.SumOf(value)
+		}
+	})
+	return d
 }
 
 // notInManifest are flags that a container does not get.

@@ -44,6 +44,9 @@ func (s Sum) matches(other Sum) bool {
 	})
 }
 
+// VersionOfTrial is the name of that setting in a Digest.
+const VersionOfTrial = "the version of Trial"
+
 // Digest has checksums, by names that a message can show.
 type Digest struct {
 	// Given has what each shard of a trial knows before its runs: settings, and the sources of Go packages.

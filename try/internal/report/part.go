@@ -80,9 +80,6 @@ func (p packedLines) unpack() linux.FileCoverage {
 	return lines
 }
 
-// VersionOfTrial is the name of that version in a digest.
-const VersionOfTrial = "the version of Trial"
-
 // Differences names what two shards do not have in common. Without any they are parts of one trial.
 func (p *Part) Differences(other *Part) []string {
 	names := p.Digest.Differences(other.Digest)

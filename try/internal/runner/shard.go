@@ -39,6 +39,7 @@ func (x *executor) beginPart(calm *search.Outcome) (end func()) {
 	r := x.spec.NewDigest(x.hidden)
 	x.digestFlags(r)
 	x.digestSearch(r)
+	r.Set("--seed", fmt.Sprint(x.o.FirstSeed))
 	if calm.Result == search.Pass { // the shards divide this list by position
 		const name = "the list of situations"
 		x.search.Begin(calm)
@@ -64,15 +65,26 @@ func (t *trial) digestFlags(r *digest.Recorder) {
 	}
 }
 
-// digestSearch adds what decides which runs a search makes.
+// digestSearch adds the baseline and the version of Trial, which decide what a search runs and accepts.
 func (t *trial) digestSearch(r *digest.Recorder) {
-	r.Set("--seed", fmt.Sprint(t.o.FirstSeed))
 	if len(t.o.Mistakes) > 0 {
 		entries, _ := json.Marshal(t.o.Mistakes) // they have only strings and numbers
 		r.Given[baseline.FileName] = digest.SumOf(string(entries))
 	}
 	if info, ok := debug.ReadBuildInfo(); ok {
-		r.Set(report.VersionOfTrial, info.Main.Version)
+		r.Set(digest.VersionOfTrial, info.Main.Version)
+	}
+}
+
+// BeginDigest records the settings of a hunt's shard before its first run. Its result adds the files that the run without faults has read.
+func (s *Seeds) BeginDigest() (end func() *digest.Digest) {
+	r := s.t.spec.NewDigest(s.t.hidden)
+	s.t.digestSearch(r)
+	return func() *digest.Digest {
+		if s.calm != nil {
+			s.t.spec.DigestFiles(r, xslices.Union(runOf(s.calm).Files))
+		}
+		return &digest.Digest{Given: r.Given, Read: r.Read} // each shard has such a run, so none needs the files nearby
 	}
 }
 

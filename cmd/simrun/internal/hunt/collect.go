@@ -19,6 +19,7 @@ import (
 	"trial/internal/file/input"
 	"trial/internal/file/textfile"
 	"trial/sim/cluster/plan"
+	"trial/sim/service/digest"
 	"trial/sim/service/failure"
 )
 
@@ -91,6 +92,7 @@ func Collect(args []string, stdin io.Reader, shards Shards) (*Report, error) {
 	})
 	c.Runs, c.UpperBound, c.Unreached = len(c.runs), UpperBound(c.Failed, c.Seeds), sorted(c.unreached)
 	c.findGaps()
+	c.compareShards()
 	if c.Runs == 0 && c.Complete() {
 		c.Undone = []string{"the input has no run; collect the whole output of each part"}
 	}
@@ -165,6 +167,7 @@ type anyLine struct {
 	Engine, Logs                   string
 	Try                            *ServiceRun
 	Kinds                          map[string]int
+	Digest                         digest.Digest
 	*Tier
 }
 

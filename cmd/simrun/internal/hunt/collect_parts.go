@@ -3,6 +3,12 @@ package hunt
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
+
+	"trial/internal/data/xslices"
+	"trial/internal/text/phrase"
+	"trial/sim/service/digest"
 )
 
 // part is what collect has read of one shard, or of one input without shards.
@@ -16,6 +22,8 @@ type part struct {
 
 	left   map[int]int // the number of lines of simrun run with each value of their key left
 	undone []string    // of its least work
+
+	digests []*digest.Digest // of the attempts that have ended; empty ones if their summaries have none
 
 	kinds map[string]int // failures in its summaries, with their runs
 	cpu   float64        // seconds in its last summary
@@ -76,6 +84,9 @@ func (p *part) progress(l *anyLine) {
 func (p *part) end(l *anyLine) {
 	p.progress(l)
 	p.noteUndone(l)
+	if !l.Interrupted {
+		p.digests = append(p.digests, &l.Digest)
+	}
 	p.cut = p.cut || l.Interrupted && !p.shard // a later hunt in the same input does not replace it
 	p.ended = p.shard && p.ended || !l.Interrupted
 	p.open, p.counted, p.cpu = !p.ended, 0, l.CPUSeconds
@@ -84,6 +95,33 @@ func (p *part) end(l *anyLine) {
 			p.kinds[kind] = max(p.kinds[kind], runs)
 		} else { // one input can have several hunts
 			p.kinds[kind] += runs
+		}
+	}
+}
+
+// lacks returns how a part differs from those attempts of another shard that it has no counterpart for.
+func (p *part) lacks(other *part) (names []string) {
+	for _, theirs := range other.digests {
+		each := xslices.Map(p.digests, theirs.Differences)
+		names = xslices.Union(names, slices.MinFunc(each, func(a, b []string) int { return len(a) - len(b) }))
+	}
+	return names
+}
+
+// compareShards notes the shards that don't belong to the hunt of the first one. The inputs may have several hunts, if each is complete.
+func (c *collector) compareShards() {
+	const mostNames = 8
+	first := map[string]string{} // by number of shards
+	for _, name := range sorted(c.parts) {
+		p := c.parts[name]
+		if !p.shard || !p.ended {
+			continue
+		}
+		_, of, _ := strings.Cut(name, "/")
+		first[of] = cmp.Or(first[of], name)
+		other := c.parts[first[of]]
+		if names := xslices.Union(p.lacks(other), other.lacks(p)); len(names) > 0 {
+			c.Differences = append(c.Differences, fmt.Sprintf("shard %s differs from shard %s in %s", name, first[of], phrase.List(names[:min(len(names), mostNames)], "and")))
 		}
 	}
 }

@@ -26,6 +26,8 @@ type Report struct {
 	AbsentRuns int          `json:"absentRuns"`       // runs whose lines are missing, because the beginning of an output is
 	Undone     []string     `json:"undone,omitempty"` // what the parts lack of their least work
 	Errors     []string     `json:"errors,omitempty"` // with which shards have exited
+	// Differences say which shards ran with other code, settings or seeds than the rest.
+	Differences []string `json:"differences,omitempty"`
 	// Engines maps the name of an engine to the rules that were not checked on it. Trial's own engine is not listed.
 	Engines map[string][]string `json:"engines,omitempty"`
 
@@ -37,7 +39,9 @@ type Report struct {
 // Complete reports whether every part has done its work, and all its lines were read.
 func (r *Report) Complete() bool { return !r.lacksLines() && len(r.Undone) == 0 }
 
-func (r *Report) lacksLines() bool { return len(r.Unfinished)+len(r.Missing)+r.AbsentRuns > 0 }
+func (r *Report) lacksLines() bool {
+	return len(r.Unfinished)+len(r.Missing)+len(r.Differences)+r.AbsentRuns > 0
+}
 
 // Collected is one kind of failure in all outputs.
 type Collected struct {
