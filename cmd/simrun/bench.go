@@ -168,7 +168,7 @@ func (b *benchCommand) options(cmd *cobra.Command) (err error) {
 func (b *benchCommand) again(cmd *cobra.Command, file string) (err error) {
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if !slices.Contains([]string{"artifacts", "json"}, f.Name) {
-			err = usagef("--%s is for a new benchmark, and %s would be a saved result: give one of them", f.Name, file)
+			err = usagef("--%s applies to a new benchmark, but the argument %s asks to print a saved result: remove one of them", f.Name, file)
 		}
 	})
 	if err != nil {

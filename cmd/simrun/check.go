@@ -160,7 +160,7 @@ func readCommandConfig(notes *cli.Screen, file string) (p clients.Properties, er
 func (c *checkCommand) again(ctx context.Context, cmd *cobra.Command, file string) (err error) {
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if !slices.Contains([]string{"artifacts", "json", "junit"}, f.Name) {
-			err = usagef("--%s is for a running cluster, and %s would be a saved history: give one of them", f.Name, file)
+			err = usagef("--%s applies to a running cluster, but the argument %s asks to recheck a saved history: remove one of them", f.Name, file)
 		}
 	})
 	if err != nil {

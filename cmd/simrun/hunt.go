@@ -53,10 +53,9 @@ func newHunt() *cobra.Command {
 with its plan, shrinks the failures at the end, and reports what no run covered.
 With --corpus, a later hunt resumes where this one stopped.
 
-By default it tests Trial's own broker, not Apache Kafka. Plans with share groups
-use Kafka 4.4 features, and all others 4.3. --engine tests other brokers: each
-run starts from a snapshot of a warmed-up cluster, and injects faults at the
-requests seen in earlier runs. --try tests your services.
+By default it tests Trial's own broker, which follows Kafka 4.4. --engine tests
+other brokers: each run starts from a snapshot of a warmed-up cluster, and
+injects faults at the requests seen in earlier runs. --try tests your services.
 
 To pass, a broker hunt must rerun the failures in its corpus and finish 10 runs
 (2 on Apache Kafka or ZooKeeper). If --for expires first, there is no verdict,
@@ -72,7 +71,7 @@ and the exit status is 3.`,
 	f.IntVar(&h.jobs, "jobs", runtime.GOMAXPROCS(0), "number of parallel runs")
 	f.BoolVar(&h.json, "json", false, "print JSON, one object per line")
 	f.StringVar(&h.corpus, "corpus", "", "`directory` that stores failures, and plans that reached new coverage")
-	f.StringSliceVar(&h.scenarios, "scenario", []string{plan.All}, "scenario `names` (see simrun scenarios); with --engine the default is \"situations\"")
+	f.StringSliceVar(&h.scenarios, "scenario", []string{plan.All}, "scenario `names` (see simrun scenarios); with --engine the default is \"situations\", or \"all,core,situations\" for a broker described in YAML")
 	f.StringVar(&h.plan.duration, "virtual", plan.DefaultFor.String(), "virtual `time` during which each new plan injects faults")
 	f.StringVar(&h.plan.mode, "mode", "", "budget, lossless or unbounded, as in simrun run (default: budget and unbounded for half of the seeds each; unbounded in the scenario \"situations\")")
 	h.plan.registerBrokers(f)

@@ -36,7 +36,7 @@ records, add and remove clients, kill, pause and partition brokers, change the
 speed, and go back in time.
 
 Without an argument it starts a running cluster. Pass a story name, or pick one
-in the page's menu, to start from that lesson. Pass a plan file to resume a saved
+in the page's menu, to start from that story. Pass a plan file to resume a saved
 session. The same seed and actions always produce the same events. By default
 only this computer can reach the page. Ctrl-C ends the session.
 

@@ -221,7 +221,7 @@ func (s *Service) roundOf(text string, replica int) Round {
 		text = strings.NewReplacer("{A}", machines[replica%n], "{B}", machines[(replica+1)%n], "{all}", strings.Join(machines, ", ")).Replace(text)
 	}
 	rounds, err := ParseSchedule(text, func(string, faults.Fault) error { return nil })
-	must.Hold(err == nil, "a situation cannot be read: %v", err)
+	must.Hold(err == nil, "a fault scenario cannot be parsed: %v", err)
 	return rounds[0]
 }
 

@@ -121,7 +121,7 @@ func (t *tryCommand) repeat(ctx context.Context, cmd *cobra.Command, args []stri
 		}
 		folder, plan = "real-time", fmt.Sprint("the run takes about ", takes)
 		if failed.Rounds < len(failed.Schedule) {
-			plan += ", or longer if it needs its later rounds"
+			plan += ", or longer if the failure appears only in a later round of faults"
 		}
 		plan += ". It is not sandboxed, so it can reach your network and change your files"
 	} else if trial.OtherEngine() {

@@ -62,7 +62,7 @@ func (t *tryCommand) projectToRelaunch(cmd *cobra.Command, args []string) *spec.
 // relaunch gets the images of a trial here, where the engines and the credentials are, and runs the command in Trial's image.
 func (t *tryCommand) relaunch(ctx context.Context, cmd *cobra.Command, args []string, trial *spec.Spec) error {
 	if t.look.debugs() {
-		return input.Errorf("--debug needs Linux without %s: this test would run in a container, whose ports a debugger cannot reach", runInVariable)
+		return input.Errorf("--debug isn't available here: this test would run in a container, whose ports a debugger can't reach. Run it on Linux, with %s unset", runInVariable)
 	}
 	l, err := cli.UnlessInterrupted(ctx, func() (*relaunch.Launch, error) { return t.launch(ctx, cmd.Flags(), args, trial) })
 	if errors.Is(err, cli.ErrInterrupted) {

@@ -19,7 +19,7 @@ import (
 func (t *tryCommand) scopeFlags(f *pflag.FlagSet) {
 	f.BoolVar(&t.List, "list", false, "list the selected fault scenarios; this takes one fault-free run")
 	f.Var(cli.TimeFlag(&t.Budget), "budget", "finish within this `time`, as in 3m, running the most promising scenarios first. Exits with 3 (no verdict) if the regression cases and the quick scenarios don't fit")
-	f.StringVar(&t.shard, "shard", "", "run one `part` of the fault scenarios, as in 1/4 to 4/4; simrun collect merges the results")
+	f.StringVar(&t.shard, "shard", "", "run one `part` of the fault scenarios, as in 1/4 to 4/4 (or 0/4 to 3/4); simrun collect merges the results")
 	f.BoolVar(&t.strict, "strict", false, "also fail on warnings and coverage gaps (INCOMPLETE), unless the baseline accepts them")
 }
 

@@ -52,7 +52,7 @@ func BeyondPromise(p *Plan, a faults.Action) (why string) {
 		return "with durability: memory, a broker loses all data when its process ends"
 	case e == nil || !e.Described || e.Promise() == InStore || !a.Loses() || a == faults.Replace:
 	case catalog.Of(a).Harm.Has(catalog.Wipes) && (e.OwnDesign() || e.Promise() != InISR):
-		return "only durability: store promises that records survive them"
+		return "only durability: store guarantees that records survive them"
 	case !SurvivesBlackout(p) && slices.ContainsFunc(p.Topics, func(t Topic) bool { return t.Replicas == 1 }):
 		return "with durability: isr, a single replica may lose what it has not synced; write durability: sync if the broker syncs before it acknowledges"
 	}

@@ -99,7 +99,7 @@ func ensembleRefuses(f *faults.Fault) (why string) {
 	case f.Timer.Class != "":
 		return needFor(where.AtTimer).String()
 	case catalog.Of(f.Action).Harm.Has(catalog.Wipes):
-		return "ZooKeeper promises nothing after a server has lost its volume"
+		return "ZooKeeper guarantees nothing after a server has lost its volume"
 	case f.Class != "" || catalog.Of(f.Action).Harm.Has(catalog.Garbles):
 		return "this fault is for Kafka's requests"
 	case slices.ContainsFunc(slices.Concat(f.Left, f.Right), func(t faults.Target) bool { return t.Node == faults.Leader || t.Node == faults.Follower }):

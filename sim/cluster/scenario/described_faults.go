@@ -155,7 +155,7 @@ func (q *sequence) build(row string) (list faults.Schedule) {
 	p := q.p
 	for text := range strings.SplitSeq(q.words().Replace(row), "; ") {
 		f, err := faults.ParseFault(text)
-		must.Hold(err == nil, "a table of situations has a wrong fault: %v", err)
+		must.Hold(err == nil, "a table of fault scenarios has an invalid fault: %v", err)
 		f.At += q.at
 		losesAll := f.Action.Loses() && f.Left[0].Node == faults.Rest && !plan.SurvivesBlackout(p)
 		if losesAll || p.EngineRefuses(&f) != "" || !plan.Suits(p, &f) || f.Left[0].Node == nobody {

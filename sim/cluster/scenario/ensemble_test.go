@@ -60,7 +60,7 @@ func TestAnEnsembleRefusesWhatIsKafkas(t *testing.T) {
 		"set dataDir=/":                          "known are tickTime",
 		"set tickTime=0":                         "a number from 1",
 		"set forceSync=false":                    "yes or no",
-		"faults\n1s losedisk n1 for 1s":          "promises nothing",
+		"faults\n1s losedisk n1 for 1s":          "guarantees nothing",
 		"faults\n1s hold fetch from n1 for 1s":   "Kafka's requests",
 		"faults\n1s failsync index of n1 for 1s": "zookeeper-log",
 		"faults\nafter 1 vote: kill n1 for 1s":   "an event of Kafka",

@@ -212,7 +212,7 @@ func (b *builder) trigger(later clock.Duration) []faults.Step {
 func (b *builder) add(at clock.Instant, trigger []faults.Step, text string) {
 	text = b.words.Replace(strings.ReplaceAll(text, "TARGET", b.recipe.target.faults))
 	f, err := faults.ParseFault("0s " + text)
-	must.Hold(err == nil, "a table of situations has a wrong fault: %v", err)
+	must.Hold(err == nil, "a table of fault scenarios has an invalid fault: %v", err)
 	f.At, f.Steps = at, trigger
 	b.Faults = append(b.Faults, f)
 

@@ -118,7 +118,7 @@ func (r *Runner) Describe(a testrun.Attempt, o, was *testrun.Outcome, how Shrink
 	l.Add("codes", o.CodeLine())
 	l.Add("note", how.Note)
 	if numbers := a.Round.Numbers(); numbers != "" && !a.Round.StartsEmpty() {
-		l.Add("config", "this run used "+numbers+"; to prevent that, set these numbers in the Config")
+		l.Add("config", "this run used "+numbers+"; to keep Trial from varying the cluster size, set Config.Brokers and Topic.Partitions")
 	}
 	l.Add("config", r.Settings(a))
 	l = append(l, testrun.EngineLimits(a.Plan.Engine, o.Result.Notes)...)

@@ -397,7 +397,7 @@ func (s *Session) State() *State {
 func (s *Session) told() Story {
 	story := s.entry.Story
 	if i := slices.IndexFunc(story.Captions, func(c Caption) bool { return len(s.own) > 0 && c.At > us(s.own[0].At) }); i >= 0 {
-		story.Captions = append(story.Captions[:i:i], Caption{us(s.own[0].At), "You have changed this lesson, so its captions and its answer no longer apply. Undo brings them back."})
+		story.Captions = append(story.Captions[:i:i], Caption{us(s.own[0].At), "You have changed this story, so its captions and its answer no longer apply. Undo brings them back."})
 	}
 	return story
 }

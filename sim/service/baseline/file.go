@@ -18,8 +18,8 @@ import (
 // FileName is the name of the file in the folder of a trial.
 const FileName = "trial-mistakes.yaml"
 
-const header = `# The mistakes that Trial knows. Commit this file.
-# One with "accepted:" may occur. Each other one is kept: it runs first, and must pass.
+const header = `# Trial's baseline. Commit this file.
+# An entry with "accepted:" is a known failure. Any other entry is a regression case, which runs first and must pass.
 `
 
 // Read returns the entries of a file. One that does not exist has none.

@@ -87,7 +87,7 @@ func onlyDocument(name, text string) (*yaml.Node, error) {
 	if err != nil {
 		return nil, input.Wrong(yamlfile.In(name, err))
 	} else if len(doc.Content) == 0 {
-		return nil, input.Errorf("%s is empty; it needs services, load and promises", name)
+		return nil, input.Errorf("%s is empty; it needs the keys services, load and promises", name)
 	}
 	return doc.Content[0], nil
 }

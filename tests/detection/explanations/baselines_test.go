@@ -15,7 +15,7 @@ import (
 	"trial/tests/internal/usertest"
 )
 
-// innocent are the bugs of testdata/lines, for which commit 6514e04b named an innocent line.
+// innocent are the bugs of testdata/lines, whose older baseline entries name an innocent line.
 var innocent = []struct{ bug, flags, code, line string }{
 	{"leader", "--faults 'brief: 1s cut leader of invoices-0 | rest for 15s'", "acks-1", "app.py:15"},
 	{"age", "--faults 'brief: 1s kill app-2 for 14s'", "other-code-path", "app.py:25"},

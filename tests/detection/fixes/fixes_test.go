@@ -4,7 +4,7 @@
 // bug's symptom, and the fixed release runs the same fault scenario without it. A bug that can't run fails the test,
 // which then publishes no table.
 //
-// These remarks are model-labelled, and date from d3e6ab57:
+// These remarks are model-labelled:
 //
 //   - The misses probably need a particular thread order, a throttled response or a stricter guarantee, or another bug
 //     hides them.

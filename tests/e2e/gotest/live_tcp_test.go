@@ -24,7 +24,7 @@ func dialDuringACut(c *simtest.LiveCluster) {
 	time.Sleep(150 * time.Second)
 }
 
-// A replay that passes is repeated with the short timeouts, which the failure of an earlier release may need.
+// A replay that passes is repeated with the short timeouts, because a stored regression case may fail only with those.
 func TestACutHasTheTimeoutsOfLinuxAndItsReplayAlsoShortOnes(t *testing.T) {
 	const envChild = "DIALS_DURING_A_CUT"
 	if os.Getenv(envChild) != "" {

@@ -8,7 +8,7 @@ import (
 	"trial/tests/internal/trials"
 )
 
-// A replay that passes is repeated with the short timeouts, which the failure of an earlier release may need.
+// A replay that passes is repeated with the short timeouts, because a stored regression case may fail only with those.
 func TestACutHasTheTimeoutsOfLinuxAndItsReplayAlsoShortOnes(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()

@@ -46,7 +46,7 @@ func CommandWorks(r Run, c Command) ruling.Ruling {
 	case !worked:
 		return notWorking(ruling.CommandFailed, suspect, "%s, even without faults", x.Ending)
 	case !c.HasIDs && slices.ContainsFunc(r.Spec.Promises, func(p *spec.Promise) bool { return spec.HasEffects(p.Kind) && p.From == spec.Requests }):
-		return notWorking(ruling.CommandNoIDs, suspect[:1], "the load command has printed no line that matches %#q, so a promise has no ids to look for. "+
+		return notWorking(ruling.CommandNoIDs, suspect[:1], "the load command has printed no line that matches %#q, so the guarantees have no ids to look for. "+
 			"Print one for each write, as in: echo \"acked $id\". If the command writes to a topic, name that with --in or from:", c.Acked)
 	}
 	return ruling.Ruling{}

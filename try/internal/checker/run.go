@@ -58,7 +58,7 @@ func (r Run) SuspendedUntil(p *spec.Promise) time.Duration {
 }
 
 // WhySuspended is the reason of a round with the status ruling.Suspended.
-const WhySuspended = "an exception has suspended the promise"
+const WhySuspended = "--unless skips the guarantee under these faults"
 
 // Book returns the account of a round in which all inputs of a promise have had one status.
 func (r Run) Book(p *spec.Promise, round int, inputs promise.Records, status coverage.Status, why string) coverage.Round {

@@ -84,7 +84,7 @@ func (p packedLines) unpack() linux.FileCoverage {
 func (p *Part) Differences(other *Part) []string {
 	names := p.Digest.Differences(other.Digest)
 	if p.Trial != other.Trial {
-		names = append(names, "the name of the trial")
+		names = append(names, "the name of the test")
 	}
 	if p.Of != other.Of {
 		names = append(names, "the number of shards")

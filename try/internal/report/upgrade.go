@@ -20,7 +20,7 @@ import (
 func (r *Report) Upgrade() {
 	p, v := r.Part, &r.Part.Values
 	if p.Digest == nil {
-		p.Digest = &digest.Digest{Given: map[string]digest.Sum{digest.VersionOfTrial: digest.SumOf(""), "their flags, files or situations": digest.SumOf(p.Checksum)}}
+		p.Digest = &digest.Digest{Given: map[string]digest.Sum{digest.VersionOfTrial: digest.SumOf(""), "their flags, files or fault scenarios": digest.SumOf(p.Checksum)}}
 		for i, l := range r.LoadFiles {
 			r.LoadFiles[i].InRounds = l.Lines
 		}

@@ -41,7 +41,7 @@ func (x *executor) beginPart(calm *search.Outcome) (end func()) {
 	x.digestSearch(r)
 	r.Set("--seed", fmt.Sprint(x.o.FirstSeed))
 	if calm.Result == search.Pass { // the shards divide this list by position
-		const name = "the list of situations"
+		const name = "the list of fault scenarios"
 		x.search.Begin(calm)
 		names := xslices.Map(x.search.Situations.Selected(), func(s service.Situation) string { return s.Name })
 		r.Read[name] = r.Text(name, x.spec.Hide(strings.Join(names, "\n")))

@@ -119,7 +119,7 @@ func (s *Saved) excuses(seen signs, lost bool, violations []checks.Violation) (l
 		}})
 	}
 	if reused := seen.reusedGenerations(s.history, violations); reused != nil {
-		list = append(list, excuse{"Kafka can use a generation of a classic group twice if its coordinator changes twice in a short time, and leaders have changed.", func(a *checks.Allowances) {
+		list = append(list, excuse{"Kafka can reuse a classic group's generation id if the coordinator fails over twice in quick succession, and this run saw leader changes.", func(a *checks.Allowances) {
 			a.Weaknesses = append(a.Weaknesses, reused...)
 		}})
 	}

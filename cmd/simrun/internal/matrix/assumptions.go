@@ -41,7 +41,7 @@ func Assumptions(rows []Row, columns []Fault) []report.Assumption {
 		add("elr", fmt.Sprintf("Eligible leader replicas (ELR) are off (%s=0), as in clusters that were created before Kafka 4.1.", elr), elections("0"))
 	}
 	add("controllers", "Three controllers run on machines of their own, with persistent disks. So the failure of a broker never costs a controller.", always)
-	add("topology", fmt.Sprintf("%d brokers run on %[1]d machines in one data centre, and behave as Apache Kafka 4.3. Configs that are not given have its defaults.", brokers), always)
+	add("topology", fmt.Sprintf("%d brokers run on %[1]d machines in one data centre, and behave as Apache Kafka 4.4. Configs that are not given have its defaults.", brokers), always)
 	add("clients", "The clients are two producers, which retry for two minutes, and a consumer of one topic with three partitions. "+
 		"No consumer group or transaction is tried; their internal topics have settings of their own.", always)
 	add("unflushed", "A power failure may lose everything that was not flushed. Linux normally writes data to disk after 30 to 35 seconds, so a real node loses only newer records.",
