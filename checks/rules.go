@@ -41,7 +41,7 @@ func ClassOf(code string) Class {
 	return Guarantee
 }
 
-// Area is a group of rules: a table in docs/reference/rules.md.
+// Area is a group of rules: a table in docs/reference/rules.md or checks/README.md.
 type Area string
 
 // The areas.
@@ -61,7 +61,7 @@ const (
 	AreaRun             Area = "run"         // failures of the run itself, which refer to no guarantee of Kafka
 )
 
-// Rules returns all rules of Trial, in the order of docs/reference/rules.md.
+// Rules returns all rules of Trial, in the order of the manual.
 func Rules() []RuleInfo { return slices.Clone(ruleTable) }
 
 // RuleTitle returns the code of a rule and its name, as failures print them: "W13 committed records truncated".

@@ -17,7 +17,22 @@
 //
 // # Weaknesses shared with the Java clients
 //
-// docs/reference/kafka.md lists them. For consumers they come from Kafka's Metadata.partitionMetadataIfCurrent,
+// docs/reference/kafka.md and weaknesses.md list most of them. These rare ones don't fail a run:
+//
+//   - After a topic is recreated with fewer partitions, a sticky assignor can fail, and KIP-848 members may be unable
+//     to join until the next rebalance. ConsumerConfig.ResetRecreated keeps a consumer from skipping its records.
+//   - Unless group.consumer.migration.policy is bidirectional, a group with both protocols can reject members, or
+//     leave partitions unassigned (rules V7, V17 and V18).
+//   - A KIP-848 pattern subscription that is resolved while one member lacks permission matches no topic until
+//     group.consumer.regex.refresh.interval.ms has passed. A change to a pattern without a match starts no rebalance
+//     (KAFKA-21409).
+//
+// Generated plans avoid two more. A group with both protocols can process a record twice if its classic members use a
+// cooperative assignor (rule T8), so by default they get an eager one. A static member that restarts with the other
+// protocol can convert its group without a rebalance, and leave partitions unassigned (G3, V7), so its subscription
+// changes, too.
+//
+// For consumers, the weaknesses come from Kafka's Metadata.partitionMetadataIfCurrent,
 // AbstractStickyAssignor, ConsumerCoordinator.onLeaderElected, UniformHomogeneousAssignmentBuilder,
 // GroupMetadataManager.consumerGroupHeartbeat and classicGroupSync, and ConsumerGroup.fromClassicGroup, which ignores
 // partitions that a cooperative member has yet to revoke.
@@ -26,6 +41,9 @@
 // with lower leader epochs. A consumer then waits for metadata with the leader epoch of its position, where Java's
 // would ask the outdated leader and apply auto.offset.reset. After a topic is recreated, metadata replaces a leader
 // that a response named (KIP-951), where Java's clients keep the old leader until the new topic reaches its epoch.
+//
+// Unlike Java's, the producer handles sequence number wraparound, and accepts a lower leader epoch after a topic is
+// recreated. With transaction.version 0 or 1, it always gets a new producer epoch after a failed transactional batch.
 //
 // Producers with one transactional.id must use the same transaction version. Otherwise the coordinator may mistake a
 // fenced producer's abort for a retry, and respond with its successor's epoch.

@@ -1,7 +1,7 @@
 // Package faults describes what to break in a simulation, and when. A [Schedule] lists faults, each injected at a given
 // time or when a trigger fires. The package parses ([Parse]) and prints schedules, generates random ones ([Draw], by
-// swarm testing), applies them within a fault budget ([Apply]), and shrinks them. docs/reference/faults.md lists all
-// faults.
+// swarm testing), applies them within a fault budget ([Apply]), and shrinks them. docs/reference/faults.md and
+// service-faults.md list all faults.
 //
 // Tests need only [Action], [Actions], roles such as [Leader], [Fault], [Schedule] and [Parse]. The other names serve
 // Trial's simulators, and may change.
@@ -66,7 +66,7 @@
 //
 // # Edge cases
 //
-// docs/reference/faults.md shows each fault with an example. These are the details that it leaves out.
+// The manual shows each fault with an example. These are the details that it leaves out.
 //
 // Targets and classes. The number in "service 2" wraps around. An unknown message class is an error. "peer-answer"
 // comes from the side that accepted the connection. A file with a temporary name, or one that awaits deletion, belongs

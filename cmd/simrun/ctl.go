@@ -40,10 +40,16 @@ PRODUCER_FENCED. A ShareFetch error fails a partition's acknowledgements and
 fetch, starting with the next request. INVALID_RECORD_STATE fails only the
 acknowledgements, and their records stay acquired until the locks expire.
 
-A delayed fetch returns the records that exist after the delay. Delays of
-pipelined requests add up, and clear sends delayed responses at once. throttle
-sets the response's throttle time, and the broker stops reading from the
-connection for that long.`
+A failed request has no effect, except that a Produce failed with
+REQUEST_TIMED_OUT or NOT_ENOUGH_REPLICAS_AFTER_APPEND still appends its records.
+If several rules match a request, only the oldest returns its error. So with two
+--once rules, the first fails the request and the second its retry.
+
+A delayed request takes effect at once, and only its response is late. A delayed
+fetch returns the records that exist after the delay. Delays of pipelined
+requests add up, and clear sends delayed responses at once. throttle sets the
+response's throttle time, and the broker stops reading from the connection for
+that long.`
 
 func newCtl() *cobra.Command {
 	c := &ctlCommand{}

@@ -56,7 +56,7 @@ type seedJSON struct {
 
 	// Failover after a crash of a leader: how often, the longest and the shortest time
 	// without a leader, and the expected range if there are no other faults
-	// (docs/reference/rules.md).
+	// (checks/README.md).
 	Recoveries      int      `json:"recoveries,omitempty"`
 	RecoverMs       int64    `json:"recoverMs,omitempty"`
 	RecoverLeastMs  int64    `json:"recoverLeastMs,omitempty"`

@@ -13,6 +13,51 @@
 // docs/reference/kafka.md lists the differences that users are likely to meet. These are the remaining ones, and the
 // details.
 //
+// Failure handling. These cases need an earlier loss, several crashes or a full cleaner map:
+//
+//   - After a truncation and two crashes, Kafka's stale high watermark checkpoint may expose uncommitted records.
+//     Trial corrects the checkpoint.
+//   - If a follower's log doesn't line up with the leader's after data loss, Kafka's follower lacks records or stays
+//     out of the ISR. Trial's copies the whole log again.
+//   - If a crash restores deleted records, Kafka's followers keep divergent records at those offsets. Trial's truncate
+//     them.
+//   - A cleaner that resumes mid-segment may treat committed transactions as aborted in Kafka, but not in Trial.
+//   - A follower that gets an older leader epoch after an unregistered-leader appends it in Kafka. Trial's stays out
+//     of the ISR.
+//
+// Damaged files:
+//
+//	file                              Kafka                                         Trial
+//	leader-epoch-checkpoint           trusts it, so followers may truncate wrongly  rebuilds it
+//	log-start-offset-checkpoint       trusts it, and may delete records             verifies it
+//	recovery-point-offset-checkpoint  rereads all segments                          rereads those with no later producer snapshot
+//	.index, .timeindex                checks only the last entry                    rebuilds them
+//	a foreign .txnindex or .snapshot  uses them                                     rebuilds them
+//	.log                              serves the damaged batch                      a follower refetches it; a leader serves it or
+//	                                                                                returns CORRUPT_MESSAGE
+//
+// Controllers, groups and topics:
+//
+//   - A controller that resumes after a long pause fences the silent broker with the lowest id, and queued heartbeats
+//     save the others. Kafka picks that broker by a hash.
+//   - An OffsetCommit with oversized metadata creates an empty group on disk. Kafka keeps that group only in memory.
+//   - In a group with both classic and KIP-848 members, a removed classic member gets an error if it returns and
+//     claims its old partitions. Kafka accepts it.
+//   - If one member requests range and another uniform, the group uses uniform. Kafka 4.4 keeps switching.
+//   - A reassignment can be cancelled even if it replaced another one. With unclean.leader.election.enable=true, a new
+//     replica of a leaderless partition is elected at once. Kafka waits until a broker is unfenced, or up to five
+//     minutes.
+//   - A broker sends transaction markers and AddPartitionsToTxn on one connection, so one can delay the other. Kafka
+//     uses two.
+//   - DeleteTopics returns results in request order. Kafka shuffles them.
+//
+// Share groups:
+//
+//   - ShareFetch stores acknowledgements before it fetches, so it can return records that the same request released.
+//   - ShareFetch waits if the group's start offset is beyond the log end. Kafka returns an empty response at once.
+//   - Closing a connection immediately closes all its share sessions.
+//   - Only record bytes count toward consumer_byte_rate, and share groups have no metrics.
+//
 // File contents:
 //
 //   - bootstrap.checkpoint is read but never written. meta.properties has no timestamp comment. Checkpoint files list
@@ -57,9 +102,12 @@
 //
 // Configs:
 //
-//   - Kafka writes a record for an unchanged broker config so that brokers reload files; Trial doesn't. The JWKS
-//     exception ignores sasl.oauthbearer.allow.unverified.audience and .issuer. listener.security.protocol.map is
-//     static, and the only logger is root.
+//   - controller.quorum.append.linger.ms is ignored, and timeouts of 0 or less become 1 ms.
+//     max.decompressed.message.bytes applies only to produced batches.
+//   - Kafka writes a record for an unchanged broker config so that brokers reload files; Trial doesn't. A broker with a
+//     JWKS endpoint starts without an expected audience and issuer, and ignores
+//     sasl.oauthbearer.allow.unverified.audience and .issuer. listener.security.protocol.map is static, and the only
+//     logger is root.
 //   - With trial.await.topic.changes, an unresponsive broker adds half a second to a topic change, up to five seconds
 //     in total. Metadata requests that create a topic return its partitions, the first FindCoordinator returns the
 //     coordinator, followers fetch new partitions at once, and a login waits up to 100 ms for a new SCRAM user or

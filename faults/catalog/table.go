@@ -191,7 +191,7 @@ var table = []Fault{
 		Kind: DelayKind, Group: Crashes, Family: Ends, Clients: MayGiveUp, Drawn: ByDefault, Support: links.but(Kafka, OwnSystem),
 	},
 	{
-		Name: "refuse", Example: "refuse produce at n1 with any for 3s", Effect: "returns [Kafka errors](#kafka-errors)",
+		Name: "refuse", Example: "refuse produce at n1 with any for 3s", Effect: "returns [Kafka errors](service-faults.md#kafka-errors)",
 		Syntax: For | Until | Class | Error, Target: Requests, Harm: Fails, Milder: None,
 		Kind: ErrorKind, Group: Crashes, Family: Refusals, Clients: AsRetryError, Drawn: OnRequest,
 		Support: everywhere("refused requests").but(Refusing, Engines).but(UnderTest, Stores).but(Kafka, OwnSystem),

@@ -32,7 +32,15 @@
 // note says by how much. After three minutes without the topic, the run violates SETUP. A plan file keeps its times if
 // it has actions, or a fault in its first 3 s.
 //
+// Trial restarts a broker that exits after 2 s. An exit violates EXIT before any fault, or more than a minute after the
+// last one. A panic (exit status 2 or 101, or death by signal) is allowed only within a minute of a fault that could cut
+// the broker off from a service. A broker that ignores its shutdown signal for 30 s is killed.
+//
 // # Services
+//
+// Without port, ready or healthcheck, a service is ready 3 s after it opens its last port, or when it exits with 0. It
+// must be ready within two minutes, plus the time that its health checks take. A service gets SQL errors if its name,
+// image or command names a database, such as postgres. Most others get HTTP errors, but etcd none, because it uses gRPC.
 //
 // Brokers start once all services are ready and have run for 20 s. Services get a head start before the plan's time 0,
 // as long as their startup took in the first run. If they need longer, the brokers start later, and no clock jumps. A

@@ -11,7 +11,7 @@ import (
 )
 
 // After a leader was killed, its partition gets a new leader within the bounds that follow from the
-// timeouts (docs/reference/rules.md).
+// timeouts (checks/README.md).
 func TestAPartitionHasALeaderAgainInTime(t *testing.T) {
 	t.Parallel()
 	for _, timeouts := range [][2]int64{{0, 0}, {9000, 2000}, {6000, 500}, {2000, 1000}, {2000, 50}, {12_000, 6000}} {
@@ -45,7 +45,7 @@ func TestAPartitionHasALeaderAgainInTime(t *testing.T) {
 	}
 }
 
-// RecoveryBounds computes the formula in docs/reference/rules.md.
+// RecoveryBounds computes the formula in checks/README.md.
 func TestRecoveryBoundsAreTheFormula(t *testing.T) {
 	p := Plan{Net: plan.Net{Latency: clock.Ms(1), Jitter: clock.Ms(2), TailOneIn: 100, Tail: clock.Ms(7)}, Disk: plan.Disk{Sync: clock.Ms(5)}}
 	p.Set("broker.session.timeout.ms", "8000")

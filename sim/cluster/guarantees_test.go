@@ -21,32 +21,32 @@ import (
 	"trial/internal/data/xslices"
 )
 
-const (
-	guarantees    = "../../docs/reference/rules.md"
-	excusedChecks = "../../docs/inside/excused-checks.md"
-)
-
 // The tables of rules in these pages are generated from checks.Rules and weakness.All. UPDATE_GOLDEN=1 writes them.
 func TestGuaranteesAreGenerated(t *testing.T) {
-	checkRuleTables(t, guarantees)
-	checkRuleTables(t, excusedChecks)
-	checkRuleTables(t, "../../docs/reference/weaknesses.md")
+	pages := checkRuleTables(t, "../../docs/reference/rules.md", checks.Guarantee) +
+		checkRuleTables(t, "../../checks/README.md", checks.Difference) +
+		checkRuleTables(t, "../../docs/reference/weaknesses.md", "")
+	for _, r := range checks.Rules() {
+		if n := strings.Count(pages, "\n| **"+r.Code+"** "); n != 1 {
+			t.Errorf("rule %s has %d rows: one line <!-- rules: %s --> must be on the page of its class", r.Code, n, r.Area)
+		}
+	}
+	for _, table := range []string{"needs", "excuses", "weaknesses"} {
+		if !strings.Contains(pages, "<!-- rules: "+table+" -->") {
+			t.Errorf("no page has the line <!-- rules: %s -->", table)
+		}
+	}
 }
 
-func checkRuleTables(t *testing.T, page string) {
+// checkRuleTables compares a page with its generated tables, which list the rules of one class. It returns the expected text.
+func checkRuleTables(t *testing.T, page string, class checks.Class) string {
 	text, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
 	}
-	want, missing := withTables(string(text))
-	if page == excusedChecks && !strings.Contains(want, "<!-- rules: needs -->") {
-		t.Errorf("%s lacks the line <!-- rules: needs -->", page)
-	}
-	if page == guarantees && len(missing) > 0 {
-		t.Errorf("no place for the rules of %v: a line <!-- rules: AREA --> is missing", missing)
-	}
+	want := withTables(string(text), class)
 	if want == string(text) {
-		return
+		return want
 	}
 	if os.Getenv("UPDATE_GOLDEN") == "" {
 		t.Fatalf("%s differs from the table of rules; UPDATE_GOLDEN=1 go test ./sim/cluster writes it", page)
@@ -54,31 +54,24 @@ func checkRuleTables(t *testing.T, page string) {
 	if err := os.WriteFile(page, []byte(want), 0o644); err != nil {
 		t.Fatal(err)
 	}
+	return want
 }
 
-// withTables returns the page with the table of each area after its mark, and the areas without a mark.
-func withTables(page string) (string, []checks.Area) {
+// withTables returns the page with a table after each line <!-- rules: AREA... -->.
+func withTables(page string, class checks.Class) string {
 	var out []string
-	areas := []checks.Area{}
-	for _, r := range checks.Rules() {
-		if !slices.Contains(areas, r.Area) {
-			areas = append(areas, r.Area)
-		}
-	}
 	old := false // in the table that is replaced
 	for line := range strings.SplitSeq(page, "\n") {
 		if old = old && strings.HasPrefix(line, "|"); old {
 			continue
 		}
 		out = append(out, line)
-		if area, ok := strings.CutPrefix(line, "<!-- rules: "); ok {
-			a := checks.Area(strings.TrimSuffix(area, " -->"))
-			out = append(out, tableOf(a)...)
-			areas = slices.DeleteFunc(areas, func(b checks.Area) bool { return a == b })
+		if areas, ok := strings.CutPrefix(line, "<!-- rules: "); ok {
+			out = append(out, tableOf(strings.Fields(strings.TrimSuffix(areas, " -->")), class)...)
 			old = true
 		}
 	}
-	return strings.Join(out, "\n"), areas
+	return strings.Join(out, "\n")
 }
 
 // tableOfNeeds lists the rules by the logs that they need.
@@ -122,25 +115,27 @@ func tableOfWeaknesses(excuses bool) []string {
 	return rows
 }
 
-func tableOf(a checks.Area) []string {
-	if a == "needs" {
+func tableOf(areas []string, class checks.Class) []string {
+	rows := []string{"| violation | what must hold |", "|---|---|"}
+	switch {
+	case areas[0] == "needs":
 		return tableOfNeeds()
-	}
-	if a == "weaknesses" || a == "excuses" {
-		return tableOfWeaknesses(a == "excuses")
-	}
-	rows := []string{"| rule | class | what must hold | source |", "|---|---|---|---|"}
-	if a == checks.AreaRun {
-		rows = []string{"| result | class | meaning |", "|---|---|---|"}
+	case areas[0] == "weaknesses" || areas[0] == "excuses":
+		return tableOfWeaknesses(areas[0] == "excuses")
+	case areas[0] == string(checks.AreaRun):
+		rows[0] = "| result | meaning |"
+	case class == checks.Difference:
+		rows = []string{"| violation | what must hold | source |", "|---|---|---|"}
 	}
 	for _, r := range checks.Rules() {
-		switch {
-		case r.Area != a:
-		case a == checks.AreaRun:
-			rows = append(rows, fmt.Sprintf("| **%s** %s | %s | %s |", r.Code, r.Name, r.Class, r.Promise))
-		default:
-			rows = append(rows, fmt.Sprintf("| **%s** %s | %s | %s | %s |", r.Code, r.Name, r.Class, r.Promise, cmp.Or(r.Source, "—")))
+		if r.Class != class || !slices.Contains(areas, string(r.Area)) {
+			continue
 		}
+		row := fmt.Sprintf("| **%s** %s | %s |", r.Code, r.Name, r.Promise)
+		if class == checks.Difference {
+			row += fmt.Sprintf(" %s |", cmp.Or(r.Source, "—"))
+		}
+		rows = append(rows, row)
 	}
 	return rows
 }

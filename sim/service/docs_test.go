@@ -16,12 +16,16 @@ var (
 )
 
 func TestTheReferenceShowsAValidExampleOfEachFaultAndEvent(t *testing.T) {
-	page, err := os.ReadFile("../../docs/reference/faults.md")
-	if err != nil {
-		t.Fatal(err)
+	var pages string
+	for _, name := range []string{"faults.md", "service-faults.md"} {
+		page, err := os.ReadFile("../../docs/reference/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		pages += string(page)
 	}
 	shown := []faults.Action{faults.Late} // its examples are in a code block
-	for _, table := range exampleTable.FindAllStringSubmatch(string(page), -1) {
+	for _, table := range exampleTable.FindAllStringSubmatch(pages, -1) {
 		for row := range strings.Lines(table[1]) {
 			examples, _, _ := strings.Cut(row, " | ")
 			for _, span := range codeSpan.FindAllStringSubmatch(examples, -1) {
@@ -35,7 +39,7 @@ func TestTheReferenceShowsAValidExampleOfEachFaultAndEvent(t *testing.T) {
 	}
 	for _, action := range slices.Concat(faults.Actions(), Events()) {
 		if !slices.Contains(shown, action) {
-			t.Errorf("docs/reference/faults.md shows no example of %s", action)
+			t.Errorf("docs/reference shows no example of %s", action)
 		}
 	}
 }

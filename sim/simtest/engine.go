@@ -32,7 +32,7 @@ type GoEngine struct {
 	// That enables more faults and invariants. Otherwise Trial learns leaders and replicas only from Metadata requests.
 	KRaft bool
 	// Durability is what an acknowledgement guarantees: "isr" (the default), "sync", "quorum", "store" or "memory"
-	// (docs/reference/losses.md).
+	// (docs/reference/engines.md).
 	Durability string
 	// MaxBrokers is the largest supported cluster size; 0 means no limit.
 	MaxBrokers int

@@ -27,9 +27,12 @@ var (
 	notInAnchor = regexp.MustCompile(`[^\pL\pN _-]`)
 )
 
-// pages lists the README, CONTRIBUTING.md, the changelog and the documents below docs.
+// pages lists the README, CONTRIBUTING.md, the changelog, the catalogue of rules and the documents below docs.
 func (t *Tree) pages() ([]string, error) {
 	docs := []string{"README.md", "CONTRIBUTING.md", "CHANGELOG.md"}
+	if t.has(ruleCatalogue) {
+		docs = append(docs, ruleCatalogue)
+	}
 	err := filepath.WalkDir(filepath.Join(t.Root, "docs"), func(p string, d fs.DirEntry, err error) error {
 		rel, _ := filepath.Rel(t.Root, p)
 		if err == nil && strings.HasSuffix(p, ".md") && !t.ignores(filepath.ToSlash(rel)) {

@@ -14,7 +14,7 @@ const (
 )
 
 // ruleCatalogue is generated from the table of rules, so it grows with that table.
-const ruleCatalogue = "docs/reference/rules.md"
+const ruleCatalogue = "checks/README.md"
 
 // Lengths reports the pages of the manual that have grown beyond their limit.
 func (t *Tree) Lengths() ([]string, error) {

@@ -24,6 +24,19 @@
 //   - How long startup, an acknowledgement and a failover take, so that plans allow for them. To time the failover, the
 //     run ends by pausing one leader.
 //
+// # Disabled features
+//
+// Kafka itself advertises some disabled features, so these errors mean "disabled", not "broken":
+//
+//	idempotence                 UNSUPPORTED_FOR_MESSAGE_FORMAT
+//	groups                      INVALID_SESSION_TIMEOUT for every session timeout that Trial tries
+//	static-members              UNSUPPORTED_VERSION
+//	consumer-protocol           UNSUPPORTED_VERSION, UNSUPPORTED_ASSIGNOR
+//	transactions, exactly-once  INVALID_TRANSACTION_TIMEOUT for a 10 s timeout
+//	topic-creation              POLICY_VIOLATION
+//
+// An API version is broken if it twice gets no readable response while an older one works.
+//
 // # Invariants
 //
 //   - the run has a fixed seed, so one engine always gives the same plan.Offer, and a seed the same plan

@@ -8,7 +8,7 @@ import (
 // leader after a kill of its leader. They hold if no other fault is active, the node was not the
 // active controller, and another replica is in sync. Before the kill, the last heartbeat arrived at
 // most one heartbeat interval and one round trip earlier. The controller waits until the session
-// expires, and checks this every eighth of the session timeout (docs/reference/rules.md).
+// expires, and checks this every eighth of the session timeout (checks/README.md).
 func (p *Plan) RecoveryBounds() (least, greatest clock.Duration) {
 	none := &Topic{}
 	session := clock.Ms(p.number(none, "broker.session.timeout.ms", 9000))

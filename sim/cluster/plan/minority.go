@@ -24,7 +24,7 @@ type Minority struct {
 	Class  string // the requests that a Hold delays
 }
 
-// The requests that Kafka can do without, if one broker or one group member can't send them. docs/reference/rules.md says
+// The requests that Kafka can do without, if one broker or one group member can't send them. checks/README.md says
 // why it doesn't survive the loss of others.
 var (
 	lastingBrokerHolds = []string{ReplicationClass, HeartbeatClass}

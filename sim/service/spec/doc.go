@@ -9,6 +9,11 @@
 // an error. For a repeated setting such as --seed, the last value wins, and the pass is INCOMPLETE because the first
 // was never tried.
 //
+// --in and --load-command replace the workloads. --key, --value, --load and --schema modify the workloads that --in
+// selects, or the file's only workload. --rate applies to every workload, and --partitions to every topic. --promise
+// replaces guarantees such as at-least-once and same-result. --out, --calls, --lines, --by, --as, --dead-letter,
+// --within and --unless set the corresponding key in every guarantee that takes it.
+//
 // --in keeps the file's workload for that topic. Failing that, if the file has a single workload, its records and
 // guarantees move to the new topic. --out, --calls and --lines need all guarantees to have the same outputs, and add
 // at-least-once if the file has no per-record guarantee. --promise keeps the keys of the guarantees that it replaces;
