@@ -33,7 +33,7 @@ func TestCheckRejectsWrongInput(t *testing.T) {
 		"":                                    "--bootstrap HOST:PORT",
 		"--bootstrap 127.0.0.1":               "write HOST:PORT",
 		"127.0.0.1:9092":                      "for a running cluster write --bootstrap",
-		"--for 1m history.jsonl.gz":           "--for is for a running cluster",
+		"--for 1m history.jsonl.gz":           "--for applies to a running cluster",
 		"--topic-config compact":              "write NAME=VALUE",
 		"--command-config missing.properties": "--command-config: open missing.properties",
 		"--workloads streams":                 "choose from records, groups, transactions",

@@ -26,7 +26,7 @@ func checkReplay(s *spec.Spec, o Options, who string) error {
 	if o.RealTime {
 		return input.Errorf("%s needs virtual time: a run in real time is not reproducible", who)
 	} else if s.Schedule == nil && len(s.Kinds) > 0 {
-		return input.Errorf("%s works on a single run, but these flags select many: use a report's replay command, --faults none, or exact faults such as --faults '3s kill %s for 1s'",
+		return input.Errorf("%s works on a single run, but these flags select many: use a report's replay line, --faults none, or exact faults such as --faults '3s kill %s for 1s'",
 			who, s.MachineNames()[0])
 	}
 	return nil
