@@ -134,7 +134,9 @@ func checkStoredData(t *testing.T, c *serve.Cluster, login []kgo.Opt) {
 		}
 	}
 	read := func(n int, opts ...kgo.Opt) (values []string) {
-		for cl := servetest.Client(t, c, append(opts, login...)...); len(values) < n; {
+		cl := servetest.Client(t, c, append(opts, login...)...)
+		defer cl.Close() // once the brokers have stopped, a member tries to leave its group for 30 seconds
+		for len(values) < n {
 			got := cl.PollFetches(ctx)
 			if err := got.Err(); err != nil {
 				t.Fatalf("%v after %q", err, values)
