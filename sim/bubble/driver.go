@@ -126,7 +126,7 @@ func (d *driver) skip() {
 	}
 	by := min(d.quiet(), d.nextDeadline())
 	if d.skipped.by += by; d.skipped.by > longestSkip {
-		d.watch.fail(d.skipped.at, "goroutines wait for a mutex whose owner waits for a timer. This stops a synctest bubble of plain go test. Use simrun test")
+		d.watch.fail(process.Frozen, d.skipped.at, "goroutines wait for a mutex whose owner waits for a timer. This stops a synctest bubble of plain go test. Use simrun test")
 	}
 	d.ahead.Add(int64(by))
 	d.stats.Ahead += by
@@ -162,19 +162,19 @@ func (d *driver) heedLimit() {
 	switch {
 	case time.Since(d.start) <= d.limit:
 	case d.broken != nil:
-		panic(fmt.Sprintf("bubble: %v; and the test's function has not returned %v later: a client continues although Cluster.Context was canceled", d.broken, grace))
+		process.Halt{Kind: process.Waits, Text: fmt.Sprintf("%v; and the test's function has not returned %v later: a client continues although Cluster.Context was canceled", d.broken, grace)}.Panic()
 	default:
-		panic(fmt.Sprintf("bubble: the test's function has not returned after %v of virtual time: a client probably waits for an event that does not occur (Config.Limit raises the limit)%s", d.limit, lockHint()))
+		haltWithLocks(process.Waits, fmt.Sprintf("the test's function has not returned after %v of virtual time: a client probably waits for an event that does not occur (Config.Limit raises the limit)", d.limit))
 	}
 }
 
-// lockHint names the locks of killed processes that goroutines wait for.
-func lockHint() string {
+// haltWithLocks ends the process, and names the locks of killed processes that goroutines wait for.
+func haltWithLocks(kind process.HaltKind, text string) {
 	locks := process.AwaitedLocks()
-	if len(locks) == 0 {
-		return ""
+	if len(locks) > 0 {
+		text += "; goroutines wait for locks of killed processes: " + strings.Join(locks, ", ")
 	}
-	return "; goroutines wait for locks of killed processes: " + strings.Join(locks, ", ")
+	process.Halt{Kind: kind, Text: text, Locks: locks}.Panic()
 }
 
 // quiet returns the time until the next event that can reach a client.

@@ -37,7 +37,7 @@ func (c *Cluster) endServices(clean bool) {
 			continue
 		}
 		if !process.CanKill {
-			panic(fmt.Sprintf("bubble: %v after the end of their contexts, these functions of services have not returned: %s. With simrun test, their processes are killed", clientlink.StopGrace, strings.Join(left, ", ")))
+			process.Halt{Kind: process.Waits, Text: fmt.Sprintf("%v after the end of their contexts, these functions of services have not returned: %s. With simrun test, their processes are killed", clientlink.StopGrace, strings.Join(left, ", "))}.Panic()
 		}
 		c.do(func() { c.d.eachProcess((*replica).killed) })
 	}

@@ -99,13 +99,13 @@ func (w *watchdog) run(patience time.Duration, stop <-chan struct{}) {
 			continue
 		}
 		if runtime.NumCgoCall() != calls && inLibrdkafka(stacks()) {
-			w.fail(time.Duration(last), "a goroutine waits in librdkafka, and a client that uses cgo cannot work in a bubble: C code has threads, sockets and a clock of its own")
+			w.fail(process.InLibrdkafka, time.Duration(last), "a goroutine waits in librdkafka, and a client that uses cgo cannot work in a bubble: C code has threads, sockets and a clock of its own")
 		}
 		if !process.CanKill && inAnyBubble(stacks(), realTicker) {
-			w.fail(time.Duration(last), "the metrics of a client wait for real time; set metrics.UseNilMetrics = true of go-metrics in an init function")
+			w.fail(process.Frozen, time.Duration(last), "the metrics of a client wait for real time; set metrics.UseNilMetrics = true of go-metrics in an init function")
 		}
 		if exhausted(patience, time.Since(since), cpuTime()-cpu) {
-			w.fail(time.Duration(last), fmt.Sprintf("for %v of real time, a goroutine of the bubble has been running, or waits in a way that synctest does not count as blocked (a sync.Mutex, a real socket, a channel made outside the bubble)", patience))
+			w.fail(process.Frozen, time.Duration(last), fmt.Sprintf("for %v of real time, a goroutine of the bubble has been running, or waits in a way that synctest does not count as blocked (a sync.Mutex, a real socket, a channel made outside the bubble)", patience))
 		}
 	}
 }
@@ -136,10 +136,10 @@ func inAnyBubble(stacks []byte, matches func(traceback.Goroutine) bool) bool {
 }
 
 // fail ends the process, because virtual time does not advance.
-func (w *watchdog) fail(at time.Duration, why string) {
+func (w *watchdog) fail(kind process.HaltKind, at time.Duration, why string) {
 	all := stacks()
 	fmt.Fprintf(os.Stderr, "%s\n", all)
-	panic(fmt.Sprintf("bubble: virtual time has not advanced from %v: %s%s; all stacks are above%s", at, why, clientHint(all), lockHint()))
+	haltWithLocks(kind, fmt.Sprintf("virtual time has not advanced from %v: %s%s; all stacks are above", at, why, clientHint(all)))
 }
 
 // settings are those of clients that avoid a mutex on which their goroutines stop virtual time.

@@ -10,19 +10,20 @@ import (
 	"trial/clock"
 	"trial/internal/text/escape"
 	"trial/internal/text/traceback"
+	"trial/sim/internal/process"
 	"trial/sim/internal/testrun"
 	"trial/sim/internal/usercode"
 )
 
 // crashed adds the failure of a run whose process ended before the run did.
-func (p *Processes) crashed(o *testrun.Outcome, at clock.Instant, output, crash, status string) {
+func (p *Processes) crashed(o *testrun.Outcome, at clock.Instant, halt process.Halt, output, crash, status string) {
 	what, stacks := message(crash), usercode.Parse(crash)
 	if i := strings.LastIndex(output, "fatal error: "); i >= 0 && strings.HasPrefix(what, "goroutine ") {
 		what = message(output[i:]) // the runtime prints this line before it begins to write the crash file
 	}
 	f := testrun.Failure{At: at}
 	switch {
-	case frozen(what) && strings.Contains(what, "librdkafka"): // earlier failures are its result
+	case halt.Kind == process.InLibrdkafka: // earlier failures are its result
 		o.Fails, f = nil, testrun.Failure{Key: testrun.CgoClient, At: testrun.UnknownTime, Text: cClientText}
 	case len(o.Fails) > 0: // it failed before
 		return
@@ -33,14 +34,14 @@ func (p *Processes) crashed(o *testrun.Outcome, at clock.Instant, output, crash,
 		if len(o.Script.Calls) == 0 && strings.Contains(output, "\nPASS\n") {
 			f.Key, f.Text = testrun.NoProcess, noTests(status)
 		}
-	case what == testrun.TooLong:
-		f.Key, f.Text = testrun.TimedOut, what
+	case halt.Kind == process.TooLong:
+		f.Key, f.Text = testrun.TimedOut, halt.Text
 		_, o.Stack = p.Shorten(hindrance(p.Code, output).Frames)
-	case frozen(what):
+	case halt.Kind == process.Frozen:
 		g := hindrance(p.Code, output)
 		f.Key, f.Text = testrun.FrozenKey, "virtual time has stopped: "+obstacle(g, p.Config.Patience, p.Deterministic())
-		if _, held, found := strings.Cut(what, "locks of killed processes: "); found {
-			f.Text += ". Killed processes held these locks: " + held
+		if len(halt.Locks) > 0 {
+			f.Text += ". Killed processes held these locks: " + strings.Join(halt.Locks, ", ")
 		}
 		o.Stack, o.Blocked = p.Place(&f, g), g
 		switch {
@@ -50,8 +51,8 @@ func (p *Processes) crashed(o *testrun.Outcome, at clock.Instant, output, crash,
 		case f.Key == testrun.FrozenKey && g.WaitsForLock():
 			f.Key, f.Text = testrun.ClientLock, lockText
 		}
-	case strings.Contains(what, "has not returned"):
-		f.Key, f.Text = "waits", what
+	case halt.Kind == process.Waits:
+		f.Key, f.Text = "waits", halt.Text
 		o.Stack = p.Place(&f, p.Blame(stacks, plays))
 	case len(stacks) > 0:
 		at, stack := p.Shorten(stacks[0].Frames)
@@ -68,12 +69,6 @@ const lockText = "a goroutine waited for a mutex whose holder was waiting for a 
 // lostCount matches how Go's runtime ends such a run: it counts too few goroutines, or the clock has advanced while one
 // was running. See bubble.Config.OwnProcess.
 var lostCount = regexp.MustCompile(`fatal error: (running < 0|time went backwards|bad g->status in ready)|panic: deadlock: all goroutines in bubble are blocked`)
-
-// frozen reports whether a process ended because a run took too long in real time. Before the crash, it printed
-// the stacks of all goroutines.
-func frozen(what string) bool {
-	return what == testrun.TooLong || strings.HasPrefix(what, "virtual time has not advanced")
-}
 
 // message returns the first line of a crash.
 func message(crash string) string {
@@ -136,11 +131,11 @@ var (
 )
 
 // outputOf returns the lines that the test and its services have printed.
-func outputOf(text, crash string) []string {
+func outputOf(text, crash string, hasStacks bool) []string {
 	if crash != "" {
 		text, _, _ = strings.Cut(text, crash[:min(len(crash), 200)])
 	}
-	if frozen(message(crash)) {
+	if hasStacks {
 		text, _, _ = strings.Cut(text, "\ngoroutine ")
 	}
 	text = raceReport.ReplaceAllString(text, "")
@@ -195,6 +190,6 @@ var stackHead = regexp.MustCompile(`[Gg]oroutine \d+ `)
 // that the run has left standing, which is no failure.
 func failedInCleanup(o *testrun.Outcome, output string) {
 	if !stackHead.MatchString(output) {
-		o.Fails, o.Output = []testrun.Failure{{Key: testrun.FailedT, At: testrun.UnknownTime, Text: "the test failed"}}, append(o.Output, outputOf(output, "")...)
+		o.Fails, o.Output = []testrun.Failure{{Key: testrun.FailedT, At: testrun.UnknownTime, Text: "the test failed"}}, append(o.Output, outputOf(output, "", false)...)
 	}
 }

@@ -28,14 +28,14 @@ func TestWhatStopsVirtualTimeIsNamed(t *testing.T) {
 		}
 		r, o := &Processes{Test: &testrun.Test{}}, &testrun.Outcome{}
 		text := "hello\n" + stack(x.state, x.frames) + crash
-		r.crashed(o, 5, text, crash, "exit status 2")
+		r.crashed(o, 5, process.Halt{Kind: process.Frozen}, text, crash, "exit status 2")
 		if len(o.Fails) != 1 || !strings.Contains(o.Fails[0].Text, x.want) || o.Fails[0].At != 5 {
 			t.Errorf("%s: %+v, want %q", x.state, o.Fails, x.want)
 		}
 		if want := []string{"b.go:42 a.(*B).run", "a.go:7 a.Start"}; !slices.Equal(o.Stack, want) {
 			t.Errorf("%s: stack %q, want %q", x.state, o.Stack, want)
 		}
-		if out := outputOf(text, crash); !slices.Equal(out, []string{"hello"}) {
+		if out := outputOf(text, crash, true); !slices.Equal(out, []string{"hello"}) {
 			t.Errorf("%s: output %q", x.state, out)
 		}
 	}
@@ -48,7 +48,7 @@ func TestTheGoroutineThatRunsIsNamed(t *testing.T) {
 	}
 	for _, states := range [][2]string{{"queued", "runnable"}, {"queued", "syscall"}, {"sync.Mutex.Lock", "runnable"}} {
 		r, o := &Processes{Test: &testrun.Test{}}, &testrun.Outcome{}
-		r.crashed(o, 5, stack(states[0], "bystander")+stack(states[1], "spin")+crash, crash, "exit status 2")
+		r.crashed(o, 5, process.Halt{Kind: process.Frozen}, stack(states[0], "bystander")+stack(states[1], "spin")+crash, crash, "exit status 2")
 		if o.Key() != "frozen spin.go:1" || !o.EndsTest() {
 			t.Errorf("%q: %+v", states, o.Fails)
 		}
@@ -56,12 +56,22 @@ func TestTheGoroutineThatRunsIsNamed(t *testing.T) {
 }
 
 func TestRealTimeAndClientsInCAreNoFaultOfTheService(t *testing.T) {
-	for what, key := range map[string]string{testrun.TooLong: testrun.TimedOut, "virtual time has not advanced from 1s: a goroutine waits in librdkafka, and": testrun.CgoClient} {
-		crash := "panic: bubble: " + what + "\n\ngoroutine 2 [running]:\n"
+	for kind, key := range map[process.HaltKind]string{process.TooLong: testrun.TimedOut, process.InLibrdkafka: testrun.CgoClient} {
+		const crash = "panic: bubble: any text\n\ngoroutine 2 [running]:\n"
 		r, o := &Processes{Test: &testrun.Test{}}, &testrun.Outcome{}
-		r.crashed(o, 5, crash, crash, "exit status 2")
+		r.crashed(o, 5, process.Halt{Kind: kind}, crash, crash, "exit status 2")
 		if o.Key() != key || !o.EndsTest() {
-			t.Errorf("%s: %+v", what, o.Fails)
+			t.Errorf("%s: %+v", key, o.Fails)
+		}
+	}
+}
+
+func TestAPanicOfAServiceIsOneWhateverItSays(t *testing.T) {
+	for _, text := range []string{"the loan has not returned", "virtual time has not advanced in librdkafka"} {
+		crash := "panic: " + text + "\n\ngoroutine 2 [running]:\ntrial/examples/a.lend()\n\t/a/lend.go:7 +0x1\n"
+		r, o := &Processes{Test: &testrun.Test{}}, &testrun.Outcome{}
+		if r.crashed(o, 5, process.Halt{}, crash, crash, "exit status 2"); o.Key() != "panic lend.go:7" {
+			t.Errorf("%s: %+v", text, o.Fails)
 		}
 	}
 }
@@ -72,7 +82,7 @@ func TestALockOfAClientIsNoFailure(t *testing.T) {
 		"goroutine 6 [chan receive, synctest bubble 1]:\ntrial/sim/bubble.(*lockDetector).enter.func1()\n\t/b/locked.go:1 +0x1\n\n"
 	const crash = "panic: bubble: virtual time has not advanced from 1s: a mutex\n\ngoroutine 2 [running]:\n"
 	r, o := &Processes{Test: &testrun.Test{}}, &testrun.Outcome{}
-	r.crashed(o, 5, text+crash, crash, "exit status 2")
+	r.crashed(o, 5, process.Halt{Kind: process.Frozen}, text+crash, crash, "exit status 2")
 	if want := map[bool]string{true: "frozen", false: testrun.ClientLock}[process.CanKill]; o.Key() != want {
 		t.Errorf("got %+v, want %q", o.Fails, want)
 	}

@@ -24,6 +24,7 @@ import (
 	"trial/sim/detruntime"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/memory"
+	"trial/sim/internal/process"
 	"trial/sim/internal/testrun"
 	"trial/sim/service/goprogram"
 )
@@ -192,6 +193,7 @@ func isBool(name string) bool {
 // collect reads what a run has left in its folder. ended is errLate, errSignal or nil.
 func (p *Processes) collect(a testrun.Attempt, dir, status string, ended error) (o testrun.Outcome) {
 	var end *testrun.Summary
+	var halt process.Halt
 	printed, cleanedUp := 0, 0
 	f, err := os.Open(filepath.Join(dir, FileNotes))
 	if err == nil {
@@ -210,6 +212,8 @@ func (p *Processes) collect(a testrun.Attempt, dir, status string, ended error) 
 				end, printed = n.End, n.Size
 			case n.Kind == testrun.NoteCleanup:
 				cleanedUp = n.Size
+			case n.Kind == testrun.NoteHalt:
+				halt = n.Halt
 			case end == nil:
 				o.Apply(n)
 			}
@@ -227,7 +231,7 @@ func (p *Processes) collect(a testrun.Attempt, dir, status string, ended error) 
 	}
 	if end != nil {
 		ofRun := text[:min(printed, len(text))]
-		o.Output = outputOf(string(ofRun), "")
+		o.Output = outputOf(string(ofRun), "", false)
 		if cleanedUp > 0 {
 			failedInCleanup(&o, string(text[len(ofRun):min(cleanedUp, len(text))]))
 		}
@@ -235,7 +239,7 @@ func (p *Processes) collect(a testrun.Attempt, dir, status string, ended error) 
 		p.raced(&o, string(ofRun))
 		return o
 	}
-	o.Output = outputOf(string(text), string(crash))
+	o.Output = outputOf(string(text), string(crash), halt.PrintedStacks())
 	switch {
 	case errors.Is(ended, errLate) && len(crash) == 0:
 		o.Fails = append(o.Fails, testrun.Failure{Key: testrun.TimedOut, At: testrun.UnknownTime, Text: testrun.TooLong})
@@ -244,7 +248,7 @@ func (p *Processes) collect(a testrun.Attempt, dir, status string, ended error) 
 	case bytes.HasPrefix(crash, []byte("SIGQUIT")): // Go's runtime prints all stacks, and exits
 		o.Fails = append(o.Fails, killedBy("quit"))
 	default:
-		p.crashed(&o, readClock(filepath.Join(dir, fileClock)), string(text), string(crash), status)
+		p.crashed(&o, readClock(filepath.Join(dir, fileClock)), halt, string(text), string(crash), status)
 	}
 	return o
 }

@@ -19,6 +19,8 @@ import (
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
 	"trial/sim/service/goprogram"
+
+	"trial/sim/internal/process"
 )
 
 // envRun names the folder of one run. Only the processes that Live starts have it. The patched runtime
@@ -129,6 +131,7 @@ func Serve(t *testing.T, r *testrun.Test) {
 			panic(fmt.Sprintf("simtest: %v", err))
 		}
 	}
+	process.OnHalt = func(h process.Halt) { write(testrun.Note{Kind: testrun.NoteHalt, Halt: h}) }
 	if !o.Deadline.IsZero() {
 		time.AfterFunc(time.Until(o.Deadline), tooSlow)
 	}
@@ -178,5 +181,5 @@ func create(t *testing.T, name string) *os.File {
 func tooSlow() {
 	stacks := make([]byte, 4<<20)
 	fmt.Fprintf(os.Stderr, "%s\n", stacks[:runtime.Stack(stacks, true)])
-	panic("bubble: " + testrun.TooLong)
+	process.Halt{Kind: process.TooLong, Text: testrun.TooLong}.Panic()
 }

@@ -7,6 +7,7 @@ import (
 	"trial/faults"
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/process"
 	"trial/sim/service/goprogram"
 	"trial/sim/service/promise"
 )
@@ -26,6 +27,7 @@ type Note struct {
 	Size      int                `json:",omitempty"`
 	Variables []string           `json:",omitempty"` // that a probe has restored
 	Faults    []string           `json:",omitempty"` // of a fault phase
+	Halt      process.Halt       `json:",omitzero"`
 	End       *Summary           `json:",omitempty"`
 	Build     *goprogram.Request `json:",omitempty"`
 }
@@ -48,6 +50,7 @@ const (
 	NoteRestore  noteKind = "restore"  // of package variables, by a probe
 	NoteBuild    noteKind = "build"    // the run ends, because it needs a Go package that is not built
 	NoteCleanup  noteKind = "cleanup"  // the test has failed after the run, when its output had this size
+	NoteHalt     noteKind = "halt"     // the run cannot continue, and ends its process with a panic
 	NoteEnd      noteKind = "end"      // the run is complete, and its output has this size
 )
 
