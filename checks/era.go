@@ -54,12 +54,37 @@ type Allowed struct {
 	Case  string // loss case
 	What  string // "lost", "duplicated", "reordered"
 	Count int64
+	Explanation
+	// Bug is the number of the bug in Kafka's own client that caused the outcome, or "".
+	Bug string
+}
+
+// Explanation says why an outcome is allowed.
+type Explanation struct {
 	// Sentence is the reason, with the configuration and one example.
 	Sentence string
 	// First is the record of this example, or 0 if the example names none.
 	First history.RecordID
-	// Bug is the number of the bug in Kafka's own client that caused the outcome, or "".
-	Bug string
+	// Reason and Place are the other parts of a Sentence that has an example.
+	Reason, Place string
+}
+
+// Explained returns a reason with an example. Its place is a partition with an offset, and its record may be 0.
+func Explained(reason string, first history.RecordID, place string) Explanation {
+	e := Explanation{Reason: reason, First: first, Place: place}
+	e.Sentence = e.Say().String()
+	return e
+}
+
+// Say returns the sentence with its values.
+func (e Explanation) Say() *Sentence {
+	switch {
+	case e.Place == "":
+		return Words(e.Sentence)
+	case e.First == 0:
+		return Say("%v; first: %s", Words(e.Reason), e.Place)
+	}
+	return Say("%v; first: %v in %s", Words(e.Reason), e.First, e.Place)
 }
 
 // EndedFrom returns the lowest FromSeq of all era ends whose partition f accepts, or math.MaxInt64 if

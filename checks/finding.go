@@ -18,6 +18,7 @@ type Violation struct {
 	Seq    int64         // the history event that showed it; -1 if no client observed it
 	At     clock.Instant // time of that event
 	Reason string        // one sentence
+	Format string        // Reason with a verb in place of each value, except in the text of a panic or of another program
 	Events []string      // the few events that contradict each other
 	Cited  []int64       // the Seq of those that are in the history
 
@@ -35,7 +36,18 @@ type Violation struct {
 	// Code and Repeats are used only for a broker from a user's description.
 	Code    string // see Rule.As and Kind
 	Repeats int64  // further violations of this kind in the same partition and group
+
+	said *Sentence
 }
+
+// Say sets the reason, as the function Say formats it.
+func (v *Violation) Say(format string, args ...any) {
+	v.said = Say(format, args...)
+	v.Reason, v.Format = v.said.String(), v.said.Format()
+}
+
+// Sentence returns the reason with its values.
+func (v Violation) Sentence() *Sentence { return cmp.Or(v.said, Words(v.Reason)) }
 
 // Value is a number that a broker had wrong. Without a name it is unknown.
 type Value struct {
@@ -126,22 +138,19 @@ func (r *Rule) fail(v Violation, format string, args ...any) {
 	if len(r.kept) >= keepPerRule && !byKind {
 		return
 	}
-	v.Reason = fmt.Sprintf(format, args...)
+	v.Say(format, args...)
 	if r.of.Complete != nil {
 		r.of.Complete(&v)
 	}
 	if byKind {
-		r.keepByKind(v, format)
+		r.keepByKind(v)
 		return
 	}
 	r.kept = append(r.kept, v)
 }
 
 // keepByKind keeps the first violation of each kind in a partition and a group, and counts the others.
-func (r *Rule) keepByKind(v Violation, format string) {
-	if v.Seq >= 0 && ClassOf(r.Name) == Difference { // the values in a sentence about a history may be words
-		v.Code = cmp.Or(v.Code, format)
-	}
+func (r *Rule) keepByKind(v Violation) {
 	key := [3]string{v.Kind(), v.Partition, v.Group}
 	if i, known := r.kinds[key]; known {
 		r.kept[i].Repeats++

@@ -2,7 +2,7 @@ package checks
 
 import (
 	"cmp"
-	"regexp"
+	"strings"
 
 	"trial/clock"
 	"trial/internal/text/phrase"
@@ -38,16 +38,20 @@ func (k RuleKind) FailWith(seq int64, at clock.Instant, about *Subject, events [
 	k.rule.fail(v, format, args...)
 }
 
-var verb = regexp.MustCompile(`%[a-z]`)
-
 // Kind tells the violations of one rule on a described engine apart. For a guarantee it is a code, which no change of the sentence
-// affects. For a difference, which nobody stores, it may be the sentence with # in place of each value.
+// affects. For a difference, which nobody stores, it may be the Wording.
 func (v Violation) Kind() string {
 	if ClassOf(v.Rule) == Guarantee {
 		return cmp.Or(v.Code, "other")
 	}
-	return cmp.Or(verb.ReplaceAllString(v.Code, "#"), phrase.WithoutValues(v.Reason))
+	return cmp.Or(v.Code, v.Wording())
 }
+
+// Wording returns the reason with # in place of each value. It is equal for violations that differ only in their values.
+func (v Violation) Wording() string { return KindOf(cmp.Or(v.Format, v.Reason)) }
+
+// KindOf returns a format with # in place of each word that has a value: "n%d lacks %s" becomes "# lacks #".
+func KindOf(format string) string { return phrase.WithoutValues(strings.ReplaceAll(format, "%", "0")) }
 
 // Acceptance is a kind of failure that the author of a described engine has accepted.
 type Acceptance struct {

@@ -53,6 +53,7 @@ type Violation struct {
 	Node        engine.NodeID
 	Incarnation engine.Incarnation
 	Reason      string
+	Format      string // of Reason, if that has values and tells failures apart
 	Stack       string // of a panic other than must.Violation
 	Code        string // tells the violations of one rule apart; it may be empty
 }
@@ -211,7 +212,7 @@ func (w *World) catch() {
 		}
 	}
 	if m, ok := r.(must.Violation); ok {
-		v.Reason = m.Reason
+		v.Reason, v.Format = m.Reason, m.Format
 	} else {
 		stack := make([]byte, 16<<10)
 		v.Stack = string(stack[:runtime.Stack(stack, false)])

@@ -3,6 +3,7 @@ package access
 import (
 	"slices"
 
+	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/view"
 )
@@ -12,7 +13,7 @@ import (
 
 func (c *Checker) confirmed(r *Request, now clock.Instant, holds func(*state) bool, what string) {
 	if c.a3.Evaluated++; !slices.ContainsFunc(c.span(r), holds) {
-		c.fail(c.a3, r, now, nil, "got a confirmation, but the committed metadata %s", what)
+		c.fail(c.a3, r, now, nil, "got a confirmation, but the committed metadata %s", checks.Words(what))
 	}
 }
 

@@ -160,5 +160,5 @@ func (c *Checker) fail(rule *checks.Rule, r *Request, now clock.Instant, details
 	if to != from {
 		span += fmt.Sprintf(" at the arrival, and up to %d at the response", to)
 	}
-	rule.FailWith(-1, now, &checks.Subject{Node: int32(r.node.id)}, checks.Lines(append(details, span)...), "%s of %s on n%d: %s %s", r.API, r.Client, r.node.id, r.Principal, fmt.Sprintf(format, args...))
+	rule.FailWith(-1, now, &checks.Subject{Node: int32(r.node.id)}, checks.Lines(append(details, span)...), "%s of %s on n%d: %s %s", checks.Words(r.API), r.Client, r.node.id, r.Principal, checks.Say(format, args...))
 }

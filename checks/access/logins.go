@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/checks"
 	"trial/clock"
 )
 
@@ -68,9 +69,9 @@ func (c *Checker) Step(s *Session, r *Request, now clock.Instant, message, respo
 	}
 	switch {
 	case ok && !right:
-		c.fail(c.a4, r, now, nil, "was accepted by %s without a valid credential", s.mechanism)
+		c.fail(c.a4, r, now, nil, "was accepted by %s without a valid credential", checks.Words(s.mechanism))
 	case !ok && right:
-		c.fail(c.a4, r, now, nil, "was rejected by %s with a valid credential", s.mechanism)
+		c.fail(c.a4, r, now, nil, "was rejected by %s with a valid credential", checks.Words(s.mechanism))
 	}
 	if ok && last {
 		s.Principal, s.since = r.Principal, now

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/view"
 	"trial/internal/data/xslices"
@@ -57,30 +58,28 @@ type Permission struct {
 	AnyName             bool // on at least one resource of the type (Authorizer.authorizeByResourceType)
 }
 
-func (p Permission) String() string {
+func (p Permission) say() *checks.Sentence {
 	text := nameOf(operationNames, p.Operation) + " on "
 	switch {
 	case p.Resource == Cluster:
-		return text + "the cluster"
+		return checks.Words(text + "the cluster")
 	case p.AnyName:
-		return text + "any " + nameOf(resourceNames, p.Resource)
+		return checks.Words(text + "any " + nameOf(resourceNames, p.Resource))
 	}
-	return fmt.Sprintf("%s%s %q", text, nameOf(resourceNames, p.Resource), p.Name)
+	return checks.Say("%v %q", checks.Words(text+nameOf(resourceNames, p.Resource)), p.Name)
 }
 
 // Need is a list of permissions, of which a request needs one.
 type Need []Permission
 
-func (n Need) String() string {
-	return strings.Join(xslices.Map(n, Permission.String), " or ")
-}
+func (n Need) say() *checks.Sentence { return checks.Join(xslices.Map(n, Permission.say), " or ") }
 
 // Allowed checks A1: a response shows that the request has passed the check of a need.
 func (c *Checker) Allowed(r *Request, now clock.Instant, need Need) {
 	c.a1.Evaluated++
 	span := c.span(r)
 	if !slices.ContainsFunc(span, func(s *state) bool { may, _ := c.meets(s, r.Principal, need); return may }) {
-		c.fail(c.a1, r, now, relevant(span, r.Principal, need), "was allowed although it lacks %v", need)
+		c.fail(c.a1, r, now, relevant(span, r.Principal, need), "was allowed although it lacks %v", need.say())
 	}
 }
 
@@ -93,7 +92,7 @@ func (c *Checker) Denied(r *Request, now clock.Instant, needs ...Need) {
 			return
 		}
 	}
-	c.fail(c.a2, r, now, relevant(span, r.Principal, needs[0]), "was denied although it has %v", needs[0])
+	c.fail(c.a2, r, now, relevant(span, r.Principal, needs[0]), "was denied although it has %v", needs[0].say())
 }
 
 // meets returns the possible decisions about a need in a state.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/view"
 )
@@ -78,6 +79,6 @@ func (c *Checker) Transferred(r *Request, arrived, now clock.Instant, kind strin
 	}
 	rate := int64(math.Float64frombits(q.Value))
 	if seconds := int64(c.cfg.Window/clock.Second) * (c.cfg.Windows + 1); !throttled && now == arrived && (before+bytes)/seconds > rate+rate/100 {
-		c.fail(c.a5, r, now, nil, "was not throttled after %d bytes in less than %d s, although it has %s=%d", before+bytes, seconds, kind, rate)
+		c.fail(c.a5, r, now, nil, "was not throttled after %d bytes in less than %d s, although it has %s=%d", before+bytes, seconds, checks.Words(kind), rate)
 	}
 }

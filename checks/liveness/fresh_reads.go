@@ -89,7 +89,7 @@ func (f *freshReads) behind(v *View) (found stall, stuck bool) {
 			if got.next >= goal.next || !slices.Contains(f.readers, id) || p.MayBeOffline || p.AfterLoss || p.Withheld != "" { // V5 counts that excuse
 				continue
 			}
-			found = stallOf("stale-read", checks.Subject{Partition: p.Name, Client: id}, "client %d has not received offset %d of %s, which was acknowledged at %v", id, goal.next-1, p.Name, goal.at)
+			found = stallOf("stale-read", checks.Subject{Partition: p.Name, Client: id}, "%v has not received offset %d of %s, which was acknowledged at %v", checks.Client(id), goal.next-1, p.Name, goal.at)
 			if v.At >= max(got.at, goal.at).Add(f.patience) {
 				return found, true
 			}

@@ -79,7 +79,7 @@ func (c *Checker) groupsComplete(v *View) stall {
 		}
 	}
 	for i := range v.Groups {
-		if s := c.groupComplete(v, &v.Groups[i]); s.why != "" {
+		if s := c.groupComplete(v, &v.Groups[i]); s.why != nil {
 			s.about.Group = v.Groups[i].Name
 			return stallOf(s.code, s.about, "group %s: %s", s.about.Group, s.why)
 		}
@@ -102,14 +102,14 @@ func (c *Checker) groupComplete(v *View, g *Group) stall {
 		switch {
 		case g.impaired != 0:
 		case c.f.Described && m.Generation <= 0 && !rejected:
-			return stallOf("no-member", checks.Subject{Client: m.Client}, "client %d has not become a member", m.Client)
+			return stallOf("no-member", checks.Subject{Client: m.Client}, "%v has not become a member", checks.Client(m.Client))
 		case c.f.Described: // its members need not share one number
 		case m.Generation <= 0 && (!rejected || newest == 0):
-			return stallOf("old-generation", checks.Subject{Client: m.Client}, "client %d is not a member", m.Client)
+			return stallOf("old-generation", checks.Subject{Client: m.Client}, "%v is not a member", checks.Client(m.Client))
 		case m.Generation < newest && len(m.Unaware) > 0 && c.f.Excuse(weakness.DelayedHeartbeat, "V7"):
 			return stall{} // it can't revoke what it doesn't know, and gets nothing else before
 		case m.Generation < newest && !rejected:
-			return stallOf("old-generation", checks.Subject{Client: m.Client}, "client %d is in generation %d, but the latest generation is %d", m.Client, m.Generation, newest)
+			return stallOf("old-generation", checks.Subject{Client: m.Client}, "%v is in generation %d, but the latest generation is %d", checks.Client(m.Client), m.Generation, newest)
 		}
 	}
 	for i := range v.Partitions {

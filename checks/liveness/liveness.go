@@ -15,7 +15,6 @@ package liveness
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -166,13 +165,14 @@ type rule struct {
 
 // stall is why a rule does not hold, as a code (see checks.Rule.As) and a sentence. It is zero if the rule holds.
 type stall struct {
-	code, why string
-	about     checks.Subject
+	code  string
+	why   *checks.Sentence
+	about checks.Subject
 }
 
 // stallOf returns a stall with a formatted sentence.
 func stallOf(code string, about checks.Subject, format string, args ...any) stall {
-	return stall{code, fmt.Sprintf(format, args...), about}
+	return stall{code, checks.Say(format, args...), about}
 }
 
 // moveNote is when a partition's high watermark last moved, or was equal to the log end offset.
@@ -234,16 +234,16 @@ func (c *Checker) Observe(v *View) {
 		}
 		found := r.holds(v)
 		why := found.why
-		if why != "" {
-			stalled = append(stalled, r.counter.Name+": "+why)
+		if why != nil {
+			stalled = append(stalled, r.counter.Name+": "+why.String())
 		}
-		if why == "" || v.At >= r.due {
+		if why == nil || v.At >= r.due {
 			r.counter.Evaluated++
 		}
 		if v.At < r.due {
 			continue
 		}
-		if why != "" && !r.reported {
+		if why != nil && !r.reported {
 			r.reported = true
 			r.counter.As(found.code).FailWith(-1, v.At, &found.about, checks.Lines(stalled...), "%s, %v after all faults ended (limit: %v)", why, v.At.Sub(c.heal), r.due.Sub(c.heal))
 		}
@@ -262,8 +262,8 @@ func (c *Checker) operations(v *View) {
 	for _, o := range v.Open {
 		since := max(o.Invoked, c.heal)
 		if limit := since.Add(c.t.LongestClient + c.t.Slack); v.At > limit && c.v8.Failed < 8 {
-			c.v8.As("open-operation").Fail(-1, v.At, &checks.Subject{Client: o.Client}, "operation %d of client %d (%s), invoked at %v, is not completed %v after all faults ended",
-				o.ID, o.Client, o.What, o.Invoked, v.At.Sub(c.heal))
+			c.v8.As("open-operation").Fail(-1, v.At, &checks.Subject{Client: o.Client}, "operation %d of %v (%s), invoked at %v, is not completed %v after all faults ended",
+				o.ID, checks.Client(o.Client), checks.Words(o.What), o.Invoked, v.At.Sub(c.heal))
 		}
 	}
 }
@@ -317,7 +317,7 @@ func oneController(v *View) stall {
 		}
 	}
 	if active < 0 {
-		return stall{code: "controller", why: "no node is the active controller"}
+		return stallOf("controller", checks.Subject{}, "no node is the active controller")
 	}
 	for i := range v.Nodes {
 		if n := &v.Nodes[i]; n.Up && n.Controller != active {
@@ -429,7 +429,7 @@ const markerRetry = 30 * clock.Second
 // limit.
 func (c *Checker) progress(v *View) stall {
 	var produce, fetch string // the parts of the code
-	var idle []string
+	var idle []*checks.Sentence
 	var first checks.Subject
 	c.stalled = false
 	for i := range v.Partitions {
@@ -454,7 +454,7 @@ func (c *Checker) progress(v *View) stall {
 			} else {
 				produce = "produce"
 				first.Partition, first.Client = cmp.Or(first.Partition, p.Name), cmp.Or(first.Client, client.Client)
-				idle = append(idle, fmt.Sprintf("no produce request of client %d to %s has succeeded", client.Client, p.Name))
+				idle = append(idle, checks.Say("no produce request of %v to %s has succeeded", checks.Client(client.Client), p.Name))
 			}
 		}
 		unwritten := len(p.Producers) > 0 && !written && v.At >= c.due.V5                                 // its producers stall, have ended, or were reported above
@@ -463,9 +463,9 @@ func (c *Checker) progress(v *View) stall {
 				c.stalled = true
 			} else {
 				fetch, first.Partition = "fetch", cmp.Or(first.Partition, p.Name)
-				idle = append(idle, "no fetch request for "+p.Name+" has succeeded")
+				idle = append(idle, checks.Say("no fetch request for %s has succeeded", p.Name))
 			}
 		}
 	}
-	return stall{strings.Trim(produce+"-"+fetch, "-"), strings.Join(idle, ", "), first}
+	return stall{strings.Trim(produce+"-"+fetch, "-"), checks.Join(idle, ", "), first}
 }

@@ -95,7 +95,7 @@ func (m *Minority) Observe(v *View) (over bool) {
 	}
 	v = m.withoutMember(v)
 	ofRecords := cmp.Or(m.writers(), c.progress(v))
-	due := max(c.due.V4, c.due.V5, c.due.V7, c.due.V8).Add(m.extraTime(ofRecords.why != ""))
+	due := max(c.due.V4, c.due.V5, c.due.V7, c.due.V8).Add(m.extraTime(ofRecords.why != nil))
 	found := cmp.Or(ofRecords, m.groups(v))
 	switch behind, stuck := m.fresh.behind(v); {
 	case stuck:
@@ -105,9 +105,9 @@ func (m *Minority) Observe(v *View) (over bool) {
 	}
 	why := found.why
 	switch {
-	case why != "" && v.At >= due:
-		m.v17.As(found.code).FailWith(-1, v.At, &found.about, checks.Lines(m.causes(v)...), "no progress for %v while %s, which the cluster must tolerate: %s", v.At.Sub(c.heal), m.outage.Text, why)
-	case why != "" || c.stalled || v.At < c.heal.Add(leastObserved):
+	case why != nil && v.At >= due:
+		m.v17.As(found.code).FailWith(-1, v.At, &found.about, checks.Lines(m.causes(v)...), "no progress for %v while %s, which the cluster must tolerate: %s", v.At.Sub(c.heal), checks.Words(m.outage.Text), why)
+	case why != nil || c.stalled || v.At < c.heal.Add(leastObserved):
 		return false
 	}
 	m.v17.Evaluated++
@@ -160,7 +160,7 @@ func (m *Minority) extraTime(recordsStall bool) (extra clock.Duration) {
 func (m *Minority) writers() stall {
 	for _, id := range m.outage.Writers {
 		if !m.of(id).wrote {
-			return stallOf("no-send", checks.Subject{Client: id}, "client %d has sent no record", id)
+			return stallOf("no-send", checks.Subject{Client: id}, "%v has sent no record", checks.Client(id))
 		}
 	}
 	return stall{}
@@ -183,7 +183,7 @@ func (m *Minority) groups(v *View) stall {
 			all.processed, all.transacts, all.committed = all.processed || w.processed, all.transacts || w.transacts, all.committed || w.committed
 		}
 		switch {
-		case s.why != "" || all.committed:
+		case s.why != nil || all.committed:
 		case all.transacts:
 			s = stallOf("no-transaction", checks.Subject{Group: g.Name}, "group %s has committed no transaction", g.Name)
 		case all.processed:
@@ -197,7 +197,7 @@ func (m *Minority) groups(v *View) stall {
 func (m *Minority) causes(v *View) []string {
 	down := func(id int32) bool { return slices.Contains(m.outage.Nodes, id) }
 	left := &View{Nodes: xslices.Filter(v.Nodes, func(n Node) bool { return !down(n.ID) }), Partitions: v.Partitions}
-	list := []string{oneController(left).why, allUnfenced(left).why, allLed(left).why}
+	list := []string{oneController(left).why.String(), allUnfenced(left).why.String(), allLed(left).why.String()}
 	if p := xslices.Find(v.Partitions, func(p *Partition) bool { return down(p.Leader) || slices.ContainsFunc(p.ISR, down) }); p != nil && p.Leader >= 0 {
 		list = append(list, fmt.Sprintf("%s still has the leader n%d and the ISR %v", p.Name, p.Leader, p.ISR))
 	}

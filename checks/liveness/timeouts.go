@@ -1,8 +1,6 @@
 package liveness
 
 import (
-	"fmt"
-
 	"trial/checks"
 	"trial/clock"
 )
@@ -63,21 +61,21 @@ func (c *Checker) timeouts(v *View) (pending bool) {
 		case w.To == 0 && v.At < due:
 			pending = pending || w.From < c.heal
 		case (w.To == 0 || w.To >= due) && c.v18.Failed == 0:
-			c.v18.As(string(w.Kind)).Fail(-1, v.At, &checks.Subject{Client: w.Client}, "client %d %s, although all faults had ended %v earlier",
-				w.Client, w.outcome(), due.Sub(c.heal))
+			c.v18.As(string(w.Kind)).Fail(-1, v.At, &checks.Subject{Client: w.Client}, "%v %s, although all faults had ended %v earlier",
+				checks.Client(w.Client), w.outcome(), due.Sub(c.heal))
 		}
 	}
 	return pending
 }
 
-func (w *Wait) outcome() string {
+func (w *Wait) outcome() *checks.Sentence {
 	switch w.Kind {
 	case Delivery:
-		return fmt.Sprintf("gave up a record after its delivery timeout of %v", w.Timeout)
+		return checks.Say("gave up a record after its delivery timeout of %v", w.Timeout)
 	case Transaction:
-		return fmt.Sprintf("could not end a transaction within its timeout of %v", w.Timeout)
+		return checks.Say("could not end a transaction within its timeout of %v", w.Timeout)
 	case Rebalance:
-		return fmt.Sprintf("waited in a rebalance for the whole rebalance timeout of %v", w.Timeout)
+		return checks.Say("waited in a rebalance for the whole rebalance timeout of %v", w.Timeout)
 	}
-	return "kept running, but lost its partitions"
+	return checks.Say("kept running, but lost its partitions")
 }

@@ -36,7 +36,7 @@ func TestFlawsOfAssignments(t *testing.T) {
 			before, after, _ := strings.Cut(m, ">")
 			f.Members = append(f.Members, view.AssignedMember{Topics: []string{"t"}, Offered: parts("0123"), Before: parts(before), After: parts(after)})
 		}
-		if got := assignmentFlaw(f); (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
+		if got := assignmentFlaw(f); (got == nil) != (c.want == "") || !strings.Contains(got.String(), c.want) {
 			t.Errorf("%s %s: got %q, want %q", c.assignor, c.members, got, c.want)
 		}
 	}
@@ -81,7 +81,7 @@ func TestTheAssignorsKeepTheirPromises(t *testing.T) {
 				}
 				f.Members = append(f.Members, to)
 			}
-			if flaw := assignmentFlaw(f); flaw != "" {
+			if flaw := assignmentFlaw(f); flaw != nil {
 				t.Fatalf("round %d: %s %s", round, f.Assignor, flaw)
 			}
 		}

@@ -31,7 +31,6 @@
 package responses
 
 import (
-	"fmt"
 	"slices"
 
 	"trial/checks"
@@ -41,7 +40,6 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/view"
-	"trial/internal/text/phrase"
 )
 
 // Config describes the cluster.
@@ -214,15 +212,13 @@ func (c *Checker) least(name string) (least int64) {
 
 // fail reports a violation by the response of x.
 func (x *exchange) fail(r *checks.Rule, format string, args ...any) {
-	what := fmt.Sprintf(format, args...)
+	what := checks.Say(format, args...)
 	kind := x.key.Name() // the name of the client must not make another kind
-	if r == x.r2 {       // its values may be words, such as codecs
-		kind += " with " + format
-	} else if checks.ClassOf(r.Name) == checks.Difference {
-		kind += " with " + phrase.WithoutValues(what)
+	if checks.ClassOf(r.Name) == checks.Difference {
+		kind += " with " + checks.KindOf(what.Format())
 	}
 	r.As(kind).Fail(-1, x.now, &checks.Subject{Node: x.node, Client: x.client}, "n%d answered %s v%d of %s with %s",
-		x.node, x.key.Name(), x.version, x.cfg.ClientName(x.client), what)
+		x.node, checks.Words(x.key.Name()), x.version, x.cfg.ClientName(x.client), what)
 }
 
 // require evaluates a rule.

@@ -1,7 +1,6 @@
 package responses
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -9,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/internal/data/xslices"
@@ -124,7 +124,7 @@ func (a *alteration) appliedIn(im *image.Image) bool {
 func (x *exchange) checkAltered(name string) {
 	list := xslices.Filter(alterations(x.decoded), func(a alteration) bool { return a.ResourceName == name })
 	if len(list) == 1 && !list[0].malformed() && list[0].ResourceType != kmsg.ConfigResourceTypeBrokerLogger {
-		x.committed(fmt.Sprintf("the configs of %q", name), list[0].appliedIn)
+		x.committed(checks.Say("the configs of %q", name), list[0].appliedIn)
 	}
 }
 
@@ -137,7 +137,7 @@ func (x *exchange) checkConfigs(d *kmsg.DescribeConfigsResponseResource) {
 		return
 	}
 	typ, names := int8(d.ResourceType), asked[0].ConfigNames
-	x.agrees(func(im *image.Image) string {
+	x.agrees(func(im *image.Image) *checks.Sentence {
 		for _, e := range im.Configs(typ, d.ResourceName) {
 			def := configs.Of(typ, e.Name)
 			if def == nil || def.Sensitive() || def.AtRunTime || def.Internal || len(names) > 0 && !slices.Contains(names, e.Name) {
@@ -146,17 +146,17 @@ func (x *exchange) checkConfigs(d *kmsg.DescribeConfigsResponseResource) {
 			got := xslices.Find(d.Configs, func(c *kmsg.DescribeConfigsResponseResourceConfig) bool { return c.Name == e.Name })
 			want, err := def.Parse(e.Value)
 			if err == nil && (got == nil || got.Source == kmsg.ConfigSourceDefaultConfig || !got.IsSensitive && text(got.Value) != want && text(got.Value) != e.Value) {
-				return fmt.Sprintf("configs of %q without %s=%s, which is in the metadata", d.ResourceName, e.Name, e.Value)
+				return checks.Say("configs of %q without %s=%s, which is in the metadata", d.ResourceName, e.Name, e.Value)
 			}
 		}
 		for _, c := range d.Configs {
 			if def := configs.Topic(c.Name); def != nil && typ == image.ResourceTopic {
 				want := x.lookup(im).Topic(d.ResourceName, def)
 				if text(c.Value) != want.Value || (c.Source == kmsg.ConfigSourceDynamicTopicConfig) != (want.Source == kmsg.ConfigSourceDynamicTopicConfig) {
-					return fmt.Sprintf("%s=%s (%v) for %q, but it is %s (%v)", c.Name, text(c.Value), c.Source, d.ResourceName, want.Value, want.Source)
+					return checks.Say("%s=%s (%v) for %q, but it is %s (%v)", c.Name, text(c.Value), c.Source, d.ResourceName, want.Value, want.Source)
 				}
 			}
 		}
-		return ""
+		return nil
 	})
 }

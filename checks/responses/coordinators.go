@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks"
 	"trial/internal/data/xslices"
 )
 
@@ -62,9 +63,9 @@ func (x *exchange) checkClassicGroup(d *kmsg.DescribeGroupsResponseGroup) {
 			continue
 		}
 		x.require(x.r2, len(g.common) == 0 || d.ProtocolType == g.protocolType, "the protocol type %q for %q, not %q", d.ProtocolType, d.Group, g.protocolType)
-		x.require(x.r2, x.version < 4 || m.instance == "" || text(got.InstanceID) == m.instance, "member %q without its instance id %q", m.id, m.instance)
+		x.require(x.r2, x.version < 4 || m.instance == "" || text(got.InstanceID) == m.instance, "%v without its instance id %q", checks.Member(m.id), m.instance)
 		x.require(x.r2, d.State != "Stable" || d.Protocol == m.protocol && string(got.MemberAssignment) == m.assignment,
-			"another protocol or assignment than member %q of %q has received", m.id, d.Group)
+			"another protocol or assignment than %v of %q has received", checks.Member(m.id), d.Group)
 	}
 }
 

@@ -66,6 +66,6 @@ func (c *Checker) checkWait(now clock.Instant, node int32, f *view.RequestWaited
 	c.v16.Evaluated++
 	if min(clock.Ms(f.WaitedMs), n.UsualFor(now)) > limit {
 		c.v16.Fail(-1, now, &checks.Subject{Node: node}, "n%d left a %s request of %q without a response for %d ms, but may wait only %d ms (%s)",
-			node, kmsg.NameForKey(f.Key), f.Client, f.WaitedMs, ms, what)
+			node, checks.Words(kmsg.NameForKey(f.Key)), f.Client, f.WaitedMs, ms, checks.Words(what))
 	}
 }

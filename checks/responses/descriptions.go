@@ -13,38 +13,38 @@ import (
 )
 
 // agrees requires an image for which differs returns no difference (R3).
-func (x *exchange) agrees(differs func(*image.Image) string) {
+func (x *exchange) agrees(differs func(*image.Image) *checks.Sentence) {
 	images := x.window()
 	if images == nil {
 		return
 	}
 	x.r3.Evaluated++
 	difference := differs(images[len(images)-1])
-	if difference != "" && !slices.ContainsFunc(images, func(im *image.Image) bool { return differs(im) == "" }) {
+	if difference != nil && !slices.ContainsFunc(images, func(im *image.Image) bool { return differs(im) == nil }) {
 		x.fail(x.r3, "%s", difference)
 	}
 }
 
-func (x *exchange) committed(what string, in func(*image.Image) bool) {
-	x.agrees(func(im *image.Image) string {
+func (x *exchange) committed(what *checks.Sentence, in func(*image.Image) bool) {
+	x.agrees(func(im *image.Image) *checks.Sentence {
 		if in(im) {
-			return ""
+			return nil
 		}
-		return "success, but the metadata does not have " + what
+		return checks.Say("success, but the metadata does not have %v", what)
 	})
 }
 
 func (x *exchange) compareSet(what string, got []string, want func(*image.Image) []string) {
-	x.agrees(func(im *image.Image) string { return setDifference(what, got, want(im)) })
+	x.agrees(func(im *image.Image) *checks.Sentence { return setDifference(what, got, want(im)) })
 }
 
-func setDifference(what string, got, want []string) string {
+func setDifference(what string, got, want []string) *checks.Sentence {
 	slices.Sort(got)
 	slices.Sort(want)
 	if slices.Equal(got, want) {
-		return ""
+		return nil
 	}
-	return fmt.Sprintf("%s %q, but they are %q", what, got, want)
+	return checks.Say("%s %q, but they are %q", checks.Words(what), got, want)
 }
 
 // checkDescription compares a response with the metadata and the replicas.
@@ -95,69 +95,69 @@ func (x *exchange) checkMetadata(resp *kmsg.MetadataResponse) {
 				x.judge(code, s)
 			}
 		}
-		x.agrees(func(im *image.Image) string { return x.topicDifference(im, t) })
+		x.agrees(func(im *image.Image) *checks.Sentence { return x.topicDifference(im, t) })
 	}
 	if !x.cfg.Logins && len(resp.Brokers) > 0 { // with logins the brokers depend on the listener, and the topics on the user
-		x.agrees(func(im *image.Image) string { return x.listDifference(im, resp) })
+		x.agrees(func(im *image.Image) *checks.Sentence { return x.listDifference(im, resp) })
 	}
 }
 
-func (x *exchange) listDifference(im *image.Image, resp *kmsg.MetadataResponse) string {
+func (x *exchange) listDifference(im *image.Image, resp *kmsg.MetadataResponse) *checks.Sentence {
 	if n := xslices.Count(im.Brokers(), func(b *image.Broker) bool { return !b.Fenced }); n != len(resp.Brokers) {
-		return fmt.Sprintf("%d brokers, but %d are not fenced", len(resp.Brokers), n)
+		return checks.Say("%d brokers, but %d are not fenced", len(resp.Brokers), n)
 	}
 	const header, withoutTopics = 10, 8 // a longer request is not decoded
 	clientID := max(0, int(int16(binary.BigEndian.Uint16(x.frame[min(8, len(x.frame)-2):]))))
 	if n := len(im.Topics()); n != len(resp.Topics) && len(x.frame) <= header+clientID+withoutTopics && !x.cfg.Authorizer {
 		if req, ok := x.request().(*kmsg.MetadataRequest); ok && req.Topics == nil {
-			return fmt.Sprintf("%d of all %d topics", len(resp.Topics), n)
+			return checks.Say("%d of all %d topics", len(resp.Topics), n)
 		}
 	}
-	return ""
+	return nil
 }
 
-func (x *exchange) topicDifference(im *image.Image, d *kmsg.MetadataResponseTopic) string {
+func (x *exchange) topicDifference(im *image.Image, d *kmsg.MetadataResponseTopic) *checks.Sentence {
 	t := im.Topic(text(d.Topic))
 	if t == nil || x.version >= 10 && t.ID != d.TopicID || len(t.Partitions) != len(d.Partitions) {
-		return fmt.Sprintf("a topic %q with %d partitions and the id %x, which is not in its metadata", text(d.Topic), len(d.Partitions), d.TopicID)
+		return checks.Say("a topic %q with %d partitions and the id %x, which is not in its metadata", text(d.Topic), len(d.Partitions), d.TopicID)
 	}
 	if x.version > 0 && !d.IsInternal && (t.Name == checks.GroupTopic || t.Name == checks.TxnTopic) {
-		return t.Name + " as a topic that is not internal"
+		return checks.Say("%s as a topic that is not internal", t.Name)
 	}
 	for i := range d.Partitions {
 		got := &d.Partitions[i]
 		p := t.Partition(got.Partition)
 		if p == nil || got.ErrorCode == 0 && (got.Leader != p.Leader || x.version >= 7 && got.LeaderEpoch != p.LeaderEpoch ||
 			!slices.Equal(got.Replicas, p.Replicas) || !slices.Equal(got.ISR, p.ISR)) {
-			return fmt.Sprintf(partitionFormat+" for %s-%d, but its metadata has %s", got.Leader, got.LeaderEpoch, got.Replicas, got.ISR, t.Name, got.Partition, partitionText(p))
+			return checks.Say(partitionFormat+" for %s-%d, but its metadata has %s", got.Leader, got.LeaderEpoch, got.Replicas, got.ISR, t.Name, got.Partition, partitionText(p))
 		}
 	}
-	return ""
+	return nil
 }
 
 const partitionFormat = "leader %d in epoch %d, replicas %v and ISR %v"
 
-func partitionText(p *image.Partition) string {
+func partitionText(p *image.Partition) *checks.Sentence {
 	if p == nil {
-		return "no such partition"
+		return checks.Say("no such partition")
 	}
-	return fmt.Sprintf(partitionFormat, p.Leader, p.LeaderEpoch, p.Replicas, p.ISR)
+	return checks.Say(partitionFormat, p.Leader, p.LeaderEpoch, p.Replicas, p.ISR)
 }
 
 func (x *exchange) checkPartitions(resp *kmsg.DescribeTopicPartitionsResponse) {
 	for _, t := range resp.Topics {
 		for _, d := range t.Partitions {
-			got := fmt.Sprintf(partitionFormat+", ELR %v", d.LeaderID, d.LeaderEpoch, d.Replicas, d.ISR, d.EligibleLeaderReplicas)
-			x.agrees(func(im *image.Image) string {
+			got := checks.Say(partitionFormat+", ELR %v", d.LeaderID, d.LeaderEpoch, d.Replicas, d.ISR, d.EligibleLeaderReplicas)
+			x.agrees(func(im *image.Image) *checks.Sentence {
 				p := im.TopicByID(t.TopicID).Partition(d.Partition)
 				want := partitionText(p)
 				if p != nil {
-					want += fmt.Sprint(", ELR ", p.ELR)
+					want = checks.Say("%v, ELR %v", want, p.ELR)
 				}
-				if got == want || d.ErrorCode != 0 || d.LeaderID == -1 && x.cfg.Prepared { // a prepared broker lacks some listeners
-					return ""
+				if got.String() == want.String() || d.ErrorCode != 0 || d.LeaderID == -1 && x.cfg.Prepared { // a prepared broker lacks some listeners
+					return nil
 				}
-				return fmt.Sprintf("%s for %s-%d, but its metadata has %s", got, text(t.Topic), d.Partition, want)
+				return checks.Say("%s for %s-%d, but its metadata has %s", got, text(t.Topic), d.Partition, want)
 			})
 		}
 	}
@@ -263,7 +263,7 @@ func (x *exchange) checkProducers(resp *kmsg.DescribeProducersResponse) {
 				want = append(want, fmt.Sprintf(format, p.ID, p.Epoch, last, p.TxnFirst, p.CoordinatorEpoch))
 			}
 			difference := setDifference("the producers", got, want)
-			x.require(x.r3, difference == "", "%s in %s-%d", difference, t.Topic, d.Partition)
+			x.require(x.r3, difference == nil, "%s in %s-%d", difference, t.Topic, d.Partition)
 		}
 	}
 }

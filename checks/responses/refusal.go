@@ -2,13 +2,13 @@ package responses
 
 import (
 	"cmp"
-	"fmt"
 	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"trial/checks"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/internal/kafka/wire"
@@ -65,14 +65,14 @@ func (x *exchange) judge(code int16, s subject) {
 	if rule.Evaluated++; found {
 		return
 	}
-	what := wire.ErrorName(code)
+	what := checks.Words(wire.ErrorName(code))
 	if name := cmp.Or(s.name, r.topicName()); name != "" {
-		what += fmt.Sprintf(" for %q", name)
+		what = checks.Say("%v for %q", what, name)
 	}
 	if missing == nil {
 		x.fail(rule, "%s, which is not an error of this API", what)
 	} else {
-		x.fail(rule, "%s, which is right only if %s", what, strings.Join(missing, ", or if "))
+		x.fail(rule, "%s, which is right only if %s", what, checks.Words(strings.Join(missing, ", or if ")))
 	}
 }
 

@@ -48,7 +48,7 @@ func (x *exchange) judgeRetriable(code int16, s subject) {
 	r, c := &refusal{exchange: x, subject: s}, &passingCauses[i]
 	x.r4.Evaluated++
 	if !c.holds(r) {
-		x.fail(x.r4, "%s for %q, which is right only if %s", wire.ErrorName(code), cmp.Or(r.topicName(), r.coordinatorKey()), c.text)
+		x.fail(x.r4, "%s for %q, which is right only if %s", checks.Words(wire.ErrorName(code)), cmp.Or(r.topicName(), r.coordinatorKey()), checks.Words(c.text))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks"
 	"trial/internal/kafka/wire"
 )
 
@@ -68,5 +69,5 @@ func (x *exchange) checkRetriableOfAPI(code int16) {
 			return
 		}
 	}
-	x.fail(x.r1, "%s, which is not an error of this version of the API", wire.ErrorName(code))
+	x.fail(x.r1, "%s, which is not an error of this version of the API", checks.Words(wire.ErrorName(code)))
 }

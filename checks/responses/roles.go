@@ -192,7 +192,7 @@ func (x *exchange) mustCoordinate(topic, key string) {
 		return x.key == kmsg.Heartbeat || s != nil && s.leaderEpoch >= t.Partitions[index].LeaderEpoch
 	}
 	if x.r5.Evaluated++; !(&refusal{exchange: x}).inImage(coordinates) {
-		x.fail(x.r5, "a result for %q, although %s", key, why)
+		x.fail(x.r5, "a result for %q, although %s", key, checks.Words(why))
 	}
 }
 
@@ -207,12 +207,12 @@ func (x *exchange) checkFound(resp *kmsg.FindCoordinatorResponse) {
 		found = []kmsg.FindCoordinatorResponseCoordinator{{Key: req.CoordinatorKey, NodeID: resp.NodeID, ErrorCode: resp.ErrorCode}}
 	}
 	for _, c := range found {
-		x.agrees(func(im *image.Image) string {
+		x.agrees(func(im *image.Image) *checks.Sentence {
 			t := im.Topic(topics[req.CoordinatorType])
 			if c.ErrorCode != 0 || t != nil && t.Partitions[traffic.PartitionOf(c.Key, int32(len(t.Partitions)))].Leader == c.NodeID {
-				return ""
+				return nil
 			}
-			return fmt.Sprintf("n%d for %q, which does not lead its partition", c.NodeID, c.Key)
+			return checks.Say("n%d for %q, which does not lead its partition", c.NodeID, c.Key)
 		})
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks"
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/data/xslices"
@@ -172,7 +173,7 @@ func (c *Checker) keepsGroups() bool { return c.cfg.LostGroups == nil || !c.cfg.
 func (x *exchange) checkOwners(group string, m *thread, epoch int32, listed []duty) {
 	g := x.group(group)
 	for i, d := range listed {
-		x.require(x.g12, !slices.ContainsFunc(listed[:i], func(o duty) bool { return o.task == d.task }), "the task %s twice for member %q of %q", d.task, m.id, group)
+		x.require(x.g12, !slices.ContainsFunc(listed[:i], func(o duty) bool { return o.task == d.task }), "the task %s twice for %v of %q", d.task, checks.Member(m.id), group)
 		for _, other := range g.threads {
 			// A response with an earlier epoch was late, or is from a former coordinator.
 			if other == m || other.epoch > epoch || !x.stays(g, other) {
@@ -185,8 +186,8 @@ func (x *exchange) checkOwners(group string, m *thread, epoch int32, listed []du
 				if oneDirectory {
 					where = " of the same process"
 				}
-				x.fail(x.g12, "the %s task %s for member %q of %q in epoch %d. Member %q%s has it as its %s task in epoch %d, has not revoked it, and has not timed out",
-					d.role, d.task, m.id, group, epoch, other.id, where, h.role, other.epoch)
+				x.fail(x.g12, "the %s task %s for %v of %q in epoch %d. Member %q%s has it as its %s task in epoch %d, has not revoked it, and has not timed out",
+					checks.Words(d.role), d.task, checks.Member(m.id), group, epoch, other.id, checks.Words(where), checks.Words(h.role), other.epoch)
 			}
 		}
 	}
@@ -246,7 +247,7 @@ func (x *exchange) checkTaskCommit(topic string, id [16]byte, partition int32, c
 	t := task{g.readers[topic][0], partition}
 	h := xslices.Find(g.thread(member).passed, func(h *handover) bool { return h.task == t && h.at != 0 && h.at < x.began && epoch <= h.until })
 	if x.g12.Evaluated++; h != nil {
-		x.fail(x.g12, "success for %s-%d from member %q of %q in epoch %d, although member %q has got its task %s since", topic, partition, member, group, epoch, h.to, t)
+		x.fail(x.g12, "success for %s-%d from %v of %q in epoch %d, although %v has got its task %s since", topic, partition, checks.Member(member), group, epoch, checks.Member(h.to), t)
 	}
 }
 

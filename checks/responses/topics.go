@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/internal/data/xslices"
@@ -205,11 +206,11 @@ func (x *exchange) checkChange() {
 		x.checkAltered(s.topic + s.name)
 		switch list := x.placements(s); {
 		case len(list) == 1 && s.topic != "":
-			x.committed(fmt.Sprintf("the replicas of %q", s.topic), func(im *image.Image) bool { return x.placed(list[0], im.Topic(s.topic), s) })
+			x.committed(checks.Say("the replicas of %q", s.topic), func(im *image.Image) bool { return x.placed(list[0], im.Topic(s.topic), s) })
 		case x.key == kmsg.DeleteTopics:
-			x.committed(fmt.Sprintf("the deletion of %q", s.topic), func(im *image.Image) bool { return im.Topic(s.topic) == nil })
+			x.committed(checks.Say("the deletion of %q", s.topic), func(im *image.Image) bool { return im.Topic(s.topic) == nil })
 		case x.key == kmsg.ElectLeaders && s.topic != "":
-			x.committed(fmt.Sprintf("the election in %s-%d", s.topic, s.partition), func(im *image.Image) bool {
+			x.committed(checks.Say("the election in %s-%d", s.topic, s.partition), func(im *image.Image) bool {
 				p := im.Partition(s.topic, s.partition)
 				return p != nil && p.Leader >= 0
 			})

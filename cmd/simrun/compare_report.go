@@ -61,7 +61,7 @@ func runSide(p plan.Plan) *side {
 	s.seedJSON = newSeedJSON(&timed{Result: s.result, wall: time.Since(start)})
 	for _, a := range s.result.Allowed {
 		if a.Count > 0 {
-			s.Cases[a.What+", case "+a.Case] += a.Count
+			s.Cases[caseName(a)] += a.Count
 		}
 	}
 	for _, o := range s.result.Outages {
@@ -84,8 +84,9 @@ func compareSides(sides []*side) *comparison {
 	if slices.ContainsFunc(sides, func(s *side) bool { return s.result.First() != sides[0].result.First() }) {
 		c.Differences = append(c.Differences, "verdict: "+strings.Join(xslices.Map(sides, func(s *side) string { return s.result.First() + " on " + s.Engine }), ", "))
 	}
-	for _, name := range c.cases() {
-		if with := xslices.Filter(sides, func(s *side) bool { return s.Cases[name] > 0 }); len(with) < len(sides) && !c.byChance(name) {
+	for _, a := range c.cases() {
+		name := caseName(a)
+		if with := xslices.Filter(sides, func(s *side) bool { return s.Cases[name] > 0 }); len(with) < len(sides) && !c.byChance(a) {
 			c.Differences = append(c.Differences, name+": only on "+strings.Join(xslices.Map(with, func(s *side) string { return s.Engine }), " and "))
 		}
 	}
@@ -110,19 +111,26 @@ func (s *side) run() compare.Run { return compare.Run{Engine: s.Engine, Observed
 
 // byChance reports whether a case comes from retries, which depend on the timing of each request. In the scenario
 // comparable, so is the loss of records that were at risk on all engines.
-func (c *comparison) byChance(name string) bool {
+func (c *comparison) byChance(a checks.Allowed) bool {
 	p := &c.Sides[0].result.Plan
-	atRisk := strings.HasSuffix(name, "case "+checks.CaseAcksOne) || !slices.ContainsFunc(c.Sides, func(s *side) bool { return len(s.Metadata.AtRisk(p)) == 0 })
-	return strings.HasPrefix(name, "duplicated") || strings.HasPrefix(name, "reordered") || p.Scenario == plan.Comparable && atRisk
+	atRisk := a.Case == checks.CaseAcksOne || !slices.ContainsFunc(c.Sides, func(s *side) bool { return len(s.Metadata.AtRisk(p)) == 0 })
+	return a.What == "duplicated" || a.What == "reordered" || p.Scenario == plan.Comparable && atRisk
 }
 
 // cases returns the cases that any engine has shown.
-func (c *comparison) cases() []string {
-	all := map[string]int64{}
+func caseName(a checks.Allowed) string { return a.What + ", case " + a.Case }
+
+// cases returns one outcome for each name in the Cases of the sides.
+func (c *comparison) cases() []checks.Allowed {
+	all := map[string]checks.Allowed{}
 	for _, s := range c.Sides {
-		maps.Copy(all, s.Cases)
+		for _, a := range s.result.Allowed {
+			if _, counts := s.Cases[caseName(a)]; counts {
+				all[caseName(a)] = a
+			}
+		}
 	}
-	return slices.Sorted(maps.Keys(all))
+	return xslices.Map(slices.Sorted(maps.Keys(all)), func(name string) checks.Allowed { return all[name] })
 }
 
 // mostStalled is the number of partitions in the table. --json has all of them.
@@ -161,7 +169,7 @@ func (c *comparison) table(out *cli.Screen) (rows [][]string) {
 	row("records acknowledged", func(s *side) string { return group(s.Acked) })
 	row("allowed losses", func(s *side) string { return group(s.Lost) })
 	row("allowed duplicates", func(s *side) string { return group(s.Duplicated) })
-	for _, name := range c.cases() {
+	for _, name := range xslices.Map(c.cases(), caseName) {
 		row("  "+name, func(s *side) string { return group(s.Cases[name]) })
 	}
 	for _, name := range c.stalled() {

@@ -182,9 +182,9 @@ func sample(r *run.Result, show shrinkGoal) string {
 			return fmt.Sprintf("%d %s, %s.", a.Count, a.What, a.Sentence)
 		}
 	}
-	for _, l := range r.Ledger {
-		if strings.HasPrefix(l, "case "+show.row+":") {
-			return l + "."
+	for _, l := range r.AllowedLosses {
+		if l.Case == show.row {
+			return l.String() + "."
 		}
 	}
 	return "(describe what happens)"

@@ -15,16 +15,19 @@ package must
 import "fmt"
 
 // Violation is the panic value of Hold and Fail.
-type Violation struct{ Reason string }
+type Violation struct {
+	Reason string
+	Format string // of Reason; it is equal for all violations of one invariant
+}
 
 func (v Violation) Error() string { return "broken invariant: " + v.Reason }
 
 // Hold panics with a Violation if ok is false. It formats the arguments only in that case.
 func Hold(ok bool, format string, args ...any) {
 	if !ok {
-		panic(Violation{fmt.Sprintf(format, args...)})
+		panic(Violation{fmt.Sprintf(format, args...), format})
 	}
 }
 
 // Fail panics with a Violation.
-func Fail(format string, args ...any) { panic(Violation{fmt.Sprintf(format, args...)}) }
+func Fail(format string, args ...any) { panic(Violation{fmt.Sprintf(format, args...), format}) }

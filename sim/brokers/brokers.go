@@ -101,17 +101,21 @@ func (b *brokers) Open(live *run.Live) (err error) {
 
 func (b *brokers) printed(l linux.Line) {
 	if l.Stream == 0 {
-		b.note(l.Machine, l.Text)
+		kind := world.PlainNote
+		if l.Starts {
+			kind = world.StartNote
+		}
+		b.note(l.Machine, kind, l.Text)
 		return
 	}
-	b.logs[l.Machine].add(b.w.Now(), l.Text)
+	b.logs[l.Machine].add(b.w.Now(), world.Printed, l.Text)
 	if id := b.w.NodeID(l.Machine); !world.IsService(id) {
 		b.nodes[id-1].printed(l.Text)
 	}
 }
 
-func (b *brokers) note(machine, text string) {
-	b.logs[machine].add(b.w.Now(), noteMark+machine+" "+text)
+func (b *brokers) note(machine string, kind world.LineKind, text string) {
+	b.logs[machine].add(b.w.Now(), kind, "* "+machine+" "+text)
 }
 
 // Node implements world.Brokers.
@@ -153,7 +157,7 @@ func (b *brokers) Suspects() (notes []string) {
 // Close implements world.Brokers.
 func (b *brokers) Close() world.EngineReport {
 	r := world.EngineReport{Hash: b.programs.ProgramsHash(), Notes: slices.Concat(b.described.Notes, b.notes, b.serviceNotes())}
-	r.Logs = xslices.Map(plan.LogNames(b.w.Plan), func(name string) string { return b.logs[name].String() })
+	r.Logs = xslices.Map(plan.LogNames(b.w.Plan), func(name string) world.Log { return b.logs[name].lines })
 	for _, m := range supervisor.MissingMechanisms() {
 		r.Notes = append(r.Notes, m.Note())
 	}

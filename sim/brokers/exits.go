@@ -51,7 +51,7 @@ func (n *node) exited(status supervisor.Status) {
 	n.Computer.FlushDisks()
 	n.Lost()
 	cause := n.log.cause()
-	n.note(fmt.Sprint("has ended: ", status))
+	n.note(world.PlainNote, fmt.Sprint("has ended: ", status))
 	fail := func(rule, code, what string) {
 		code += ": " + phrase.WithoutValues(cause) // only the broker's own words tell its exits apart
 		w.Fail(sim.Violation{Rule: rule, Code: code, Node: n.node(), Reason: fmt.Sprintf("%s (%v): %s", what, status, cause)})
@@ -102,7 +102,7 @@ func (n *node) killAfterGrace() {
 		return
 	}
 	n.grace.Fire = func() {
-		n.note("is killed, because it has not stopped")
+		n.note(world.WarningNote, "is killed, because it has not stopped")
 		n.b.notes = xslices.AppendNew(n.b.notes, fmt.Sprintf("a broker has not ended within %v of the signal to stop, and was killed", gracePeriod))
 		n.Signal(syscall.SIGKILL)
 		n.b.delayDeadlines()

@@ -61,7 +61,7 @@ func (s *software) format(v Values, l launch) ([]byte, error) {
 	var log output
 	var status *supervisor.Status
 	_, err = m.Start(supervisor.Command{Args: l.format, Env: s.environment(), Dir: s.dir,
-		Output: func(_ int, line string) { log.add(clock.Instant(sup.Now()), line) }, Exited: func(s supervisor.Status) { status = &s }})
+		Output: func(_ int, line string) { log.add(clock.Instant(sup.Now()), world.Printed, line) }, Exited: func(s supervisor.Status) { status = &s }})
 	for err == nil && status == nil && sup.Now() < time.Minute {
 		sup.AdvanceTo(sup.Next())
 		err = sup.Step()

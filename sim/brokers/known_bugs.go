@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"trial/internal/data/xslices"
+	"trial/sim/cluster/world"
 )
 
 // knownBug is a bug of a release, with a plan and a report in seeds.
@@ -37,14 +38,14 @@ func (o *output) suspectsOf(node, system string, bugs []knownBug) (notes []strin
 	for _, bug := range bugs {
 		next := 0
 		for _, l := range o.lines {
-			if l.isStart() {
+			if l.Kind == world.StartNote {
 				next = 0
-			} else if bug.signs[next].MatchString(l.text) {
+			} else if bug.signs[next].MatchString(l.Text) {
 				next++
 			}
 			if next == len(bug.signs) {
 				notes = append(notes, fmt.Sprintf("the log of %s shows a known bug of %s at %ds, which may be unrelated: %s (seeds/%s/README.md)",
-					node, system, l.at.Ms()/1000, bug.what, strings.ToLower(system)))
+					node, system, l.At.Ms()/1000, bug.what, strings.ToLower(system)))
 				break
 			}
 		}

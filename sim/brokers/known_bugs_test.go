@@ -1,6 +1,10 @@
 package brokers
 
-import "testing"
+import (
+	"testing"
+
+	"trial/sim/cluster/world"
+)
 
 func TestAKnownBugNeedsItsSignsInOrderAndInOneIncarnation(t *testing.T) {
 	const (
@@ -18,7 +22,7 @@ func TestAKnownBugNeedsItsSignsInOrderAndInOneIncarnation(t *testing.T) {
 	} {
 		var o output
 		for _, l := range c.lines {
-			o.add(0, l)
+			o.add(0, map[string]world.LineKind{"* n2 starts": world.StartNote}[l], l)
 		}
 		if got := o.suspects("n2"); len(got) != c.want {
 			t.Errorf("%q: %q, want %d notes", c.lines, got, c.want)

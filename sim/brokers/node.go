@@ -12,6 +12,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/world"
 	"trial/sim/linux"
 	"trial/sim/linux/supervisor"
 )
@@ -133,7 +134,7 @@ func (n *node) Boot(h engine.Host) {
 	n.Wake()
 	n.b.seen.Started(n.id)
 	n.Computer.MountDisks()
-	n.note("starts")
+	n.note(world.StartNote, "starts")
 	if l.format == nil || n.isFormatted() {
 		n.run(l.start, n.exited)
 		return
@@ -178,7 +179,7 @@ func (n *node) printed(line string) {
 	}
 }
 
-func (n *node) note(text string) { n.b.note(n.name, text) }
+func (n *node) note(kind world.LineKind, text string) { n.b.note(n.name, kind, text) }
 
 func (n *node) setReady() {
 	if n.gaveUp {
@@ -192,7 +193,7 @@ func (n *node) setReady() {
 
 // Stop implements engine.Program.
 func (n *node) Stop() {
-	n.note("is asked to stop")
+	n.note(world.PlainNote, "is asked to stop")
 	n.stopping = true
 	n.Signal(n.role.stopSignal())
 	n.killAfterGrace()
@@ -201,7 +202,7 @@ func (n *node) Stop() {
 // Crashing implements world.BrokerProcess.
 func (n *node) Crashing() {
 	if n.life != nil {
-		n.note("is killed")
+		n.note(world.PlainNote, "is killed")
 		n.Computer.FlushDisks()
 	}
 }

@@ -2,38 +2,26 @@ package brokers
 
 import (
 	"cmp"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
 	"trial/clock"
 	"trial/engine"
+	"trial/sim/cluster/world"
 )
 
-// output has the lines that the processes of a node have printed, and notes about the node, which begin with a star.
-type output struct{ lines []line }
-
-type line struct {
-	at   clock.Instant
-	text string
-}
-
-const noteMark = "* "
-
-// isStart reports whether the line is the note with which an incarnation begins.
-func (l line) isStart() bool {
-	return strings.HasPrefix(l.text, noteMark) && strings.HasSuffix(l.text, " starts")
-}
+// output collects the log of a machine.
+type output struct{ lines world.Log }
 
 // A node keeps between one and two times mostLines.
 const mostLines, longestLine, longestCause = 100_000, 2000, 400
 
-func (o *output) add(at clock.Instant, text string) {
+func (o *output) add(at clock.Instant, kind world.LineKind, text string) {
 	if len(o.lines) == 2*mostLines {
-		o.lines = slices.Replace(o.lines, 0, mostLines, line{o.lines[mostLines].at, "* earlier lines are left out"})
+		o.lines = slices.Replace(o.lines, 0, mostLines, world.LogLine{At: o.lines[mostLines].At, Kind: world.PlainNote, Text: "* earlier lines are left out"})
 	}
-	o.lines = append(o.lines, line{at, shorten(text, longestLine)})
+	o.lines = append(o.lines, world.LogLine{At: at, Kind: kind, Text: shorten(text, longestLine)})
 }
 
 func shorten(text string, most int) string {
@@ -43,14 +31,6 @@ func shorten(text string, most int) string {
 	return text
 }
 
-func (o *output) String() string {
-	var b strings.Builder
-	for _, l := range o.lines {
-		fmt.Fprintf(&b, "%4d.%03ds %s\n", l.at.Ms()/1000, l.at.Ms()%1000, l.text)
-	}
-	return b.String()
-}
-
 var exception = regexp.MustCompile(`^(Caused by: |Exception in thread "[^"]*" )?([\w.$]+(Exception|Error)\b.*|panic: .*|fatal error: .*)`)
 
 // cause returns the line since the latest start that most likely says why a process has ended: the innermost exception of the
@@ -58,19 +38,19 @@ var exception = regexp.MustCompile(`^(Caused by: |Exception in thread "[^"]*" )?
 func (o *output) cause() string {
 	var last, innermost string
 	for _, l := range slices.Backward(o.lines) {
-		if l.isStart() {
+		if l.Kind == world.StartNote {
 			break
-		} else if strings.HasPrefix(l.text, noteMark) {
+		} else if l.Kind != world.Printed {
 			continue
 		}
-		last = cmp.Or(last, l.text)
-		switch m := exception.FindStringSubmatch(l.text); {
+		last = cmp.Or(last, l.Text)
+		switch m := exception.FindStringSubmatch(l.Text); {
 		case m != nil:
 			innermost = cmp.Or(innermost, m[2])
-		case strings.HasPrefix(l.text, "ERROR Exiting JVM"): // ZooKeeper's last line has no cause
-		case levelOf(l.text) == engine.Error:
-			return shorten(cmp.Or(innermost, l.text), longestCause)
-		case levelOf(l.text) != engine.Debug:
+		case strings.HasPrefix(l.Text, "ERROR Exiting JVM"): // ZooKeeper's last line has no cause
+		case levelOf(l.Text) == engine.Error:
+			return shorten(cmp.Or(innermost, l.Text), longestCause)
+		case levelOf(l.Text) != engine.Debug:
 			innermost = ""
 		}
 	}
@@ -82,10 +62,10 @@ func (o *output) excerpt() string {
 	const first, last = 3, 5
 	var lines []string
 	for _, l := range o.lines {
-		if l.isStart() {
+		if l.Kind == world.StartNote {
 			lines = lines[:0]
-		} else if !strings.HasPrefix(l.text, noteMark) && strings.TrimSpace(l.text) != "" {
-			lines = append(lines, shorten(l.text, longestCause))
+		} else if l.Kind == world.Printed && strings.TrimSpace(l.Text) != "" {
+			lines = append(lines, shorten(l.Text, longestCause))
 		}
 	}
 	if len(lines) == 0 {

@@ -14,6 +14,7 @@ import (
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/world"
 	"trial/sim/linux"
 	"trial/sim/linux/supervisor"
 )
@@ -150,7 +151,7 @@ func (b *brokers) struck(x run.Struck) {
 // refused notes in the log of a broker that a fault has made one of its requests fail.
 func (b *brokers) refused(x linux.Refused) {
 	b.services.unmet = slices.DeleteFunc(b.services.unmet, func(fault string) bool { return fault == x.Fault.String() })
-	b.note(x.Client, fmt.Sprintf("gets %s from %s for %s", x.Error, x.Server, x.Request))
+	b.note(x.Client, world.WarningNote, fmt.Sprintf("gets %s from %s for %s", x.Error, x.Server, x.Request))
 }
 
 // serviceNotes names the faults that the services have not had.

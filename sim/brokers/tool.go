@@ -9,6 +9,7 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/scenario"
+	"trial/sim/cluster/world"
 	"trial/sim/linux/supervisor"
 )
 
@@ -26,7 +27,7 @@ func (b *brokers) StartTool(id int32, args []string, printed func(line string), 
 		Args: []string{"/bin/sh", "-c", "exec " + n.values.Java + " " + strings.Join(xslices.Map(args, scenario.ShellWord), " ")},
 		Env:  n.software.environment(), Dir: n.software.dir,
 		Output: func(_ int, line string) {
-			log.add(b.w.Now(), line)
+			log.add(b.w.Now(), world.Printed, line)
 			printed(line)
 		},
 		Exited: func(supervisor.Status) {

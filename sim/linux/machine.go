@@ -130,7 +130,7 @@ func (m *Machine) stall(calls int, d time.Duration, began func(thread string)) {
 }
 
 func (m *Machine) note(format string, args ...any) {
-	m.w.addLine(Line{m.w.Now(), m.name, 0, fmt.Sprintf(format, args...)})
+	m.w.addLine(Line{At: m.w.Now(), Machine: m.name, Text: fmt.Sprintf(format, args...)})
 }
 
 // in calls f after some time, unless the node has ended or started since.
@@ -168,7 +168,7 @@ func (m *Machine) boot() {
 	}
 	m.install()
 	m.w.Stir()
-	m.note("starts")
+	m.w.addLine(Line{At: m.w.Now(), Machine: m.name, Text: "starts", Starts: true})
 	m.pace, m.code = pace{}, machineCode{}
 	m.restartAt = min(m.restartAt, m.w.Now())
 	m.Starts, m.begun, m.stopping, m.printed = m.Starts+1, m.w.Now(), false, s.ReadyLine == nil
@@ -198,7 +198,7 @@ func (m *Machine) command() supervisor.Command {
 }
 
 func (m *Machine) print(stream int, text string) {
-	l := Line{m.w.Now(), m.name, stream, strings.TrimSuffix(text, "\r")}
+	l := Line{At: m.w.Now(), Machine: m.name, Stream: stream, Text: strings.TrimSuffix(text, "\r")}
 	if IsJavaGreeting(text) {
 		return
 	}

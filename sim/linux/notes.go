@@ -20,14 +20,27 @@ type supervised interface {
 	CatchingUp() error
 }
 
-// Notes returns sentences about what programs have met here and would not meet on real machines.
-func (w *World) Notes() []string {
+// Note says what programs have met here and would not meet on real machines. Its items may be nil.
+type Note struct {
+	Text  string
+	Items []string
+}
+
+func (n Note) String() string {
+	if n.Items == nil {
+		return n.Text
+	}
+	return n.Text + ": " + strings.Join(n.Items, "; ")
+}
+
+// Notes returns those of all programs.
+func (w *World) Notes() []Note {
 	notes := slices.Clone(w.notes)
 	if _, _, refused := w.computers.report(); len(refused) > 0 {
-		notes = append(notes, "a program got an error, because the simulation does not support: "+strings.Join(refused, "; "))
+		notes = append(notes, Note{"a program got an error, because the simulation does not support", refused})
 	}
 	if s, ok := w.computers.(supervised); ok && len(s.Ignored()) > 0 {
-		notes = append(notes, "a program uses a feature that the simulation accepts but ignores: "+strings.Join(s.Ignored(), "; "))
+		notes = append(notes, Note{"a program uses a feature that the simulation accepts but ignores", s.Ignored()})
 	}
 	return notes
 }

@@ -17,6 +17,7 @@ type Line struct {
 	Machine string
 	Stream  int // 1 and 2 for the standard output and error; 0 for a note
 	Text    string
+	Starts  bool // it is the note with which an incarnation begins
 }
 
 func (l Line) String() string {
@@ -136,7 +137,7 @@ func (o *outputState) keep(lines []Line, l Line) []Line {
 	for ; len(lines)-end > keptLines/2 || o.bytes > keptBytes/2; end++ {
 		o.bytes -= len(lines[end].Text)
 	}
-	gap := Line{lines[end-1].At, lines[end-1].Machine, 0, "earlier lines of all machines are left out"}
+	gap := Line{At: lines[end-1].At, Machine: lines[end-1].Machine, Text: "earlier lines of all machines are left out"}
 	o.bytes += len(gap.Text)
 	return slices.Replace(lines, firstLines, end, gap)
 }

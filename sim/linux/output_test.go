@@ -13,7 +13,7 @@ func TestKeptOutputHasItsBeginningAndItsEnd(t *testing.T) {
 		var lines []Line
 		text := strings.Repeat("x", c.size)
 		for i := range c.lines {
-			lines = o.keep(lines, Line{time.Duration(i), "app", 1, text})
+			lines = o.keep(lines, Line{At: time.Duration(i), Machine: "app", Stream: 1, Text: text})
 		}
 		size := 0
 		for _, l := range lines {

@@ -45,7 +45,7 @@ func newRealTime(w *World) (computers, error) {
 	}
 	r.shared = newGateway(r, n)
 	if _, err := r.shared.open(sharedAddress, w.runningBroker); err != nil {
-		w.notes = append(w.notes, fmt.Sprintf("another program has port %d, so localhost:%[1]d does not reach the cluster of this run", kafkaPort))
+		w.notes = append(w.notes, Note{Text: fmt.Sprintf("another program has port %d, so localhost:%[1]d does not reach the cluster of this run", kafkaPort)})
 	}
 	return r, nil
 }

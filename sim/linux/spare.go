@@ -72,7 +72,7 @@ func (x *spare) start(m *Machine) (err error) {
 		case x.owner == m:
 			m.print(stream, text)
 		case len(x.output) < mostSpareLines:
-			x.output = append(x.output, Line{m.w.Now() - begun, m.name, stream, text})
+			x.output = append(x.output, Line{At: m.w.Now() - begun, Machine: m.name, Stream: stream, Text: text})
 		default:
 			x.ended = true
 		}

@@ -103,7 +103,7 @@ type World struct {
 	rolledAt  time.Duration // the latest step of a rollout
 	output    outputState
 	idle      idle
-	notes     []string
+	notes     []Note
 	events    []CodeEvent
 	followed  followedCode
 	frozen    bool // see Freeze

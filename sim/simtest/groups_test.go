@@ -11,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"trial/checks"
 	"trial/client"
 	"trial/clock"
 	"trial/sim/cluster/scripted"
@@ -177,7 +178,7 @@ func TestWrongUseOfGroupsAndTransactions(t *testing.T) {
 func TestReportsNameClientsAndGroups(t *testing.T) {
 	passes(t, Config{Topics: orders, Idle: true}, func(c *Cluster) {
 		c.GroupConsumer("billing-1", "billing", "orders")
-		got := c.named("client 501 committed offset 3 for group 1001, client 777 did not")
+		got := checks.Say("%v committed offset 3 for %v, %v did not", checks.Client(501), checks.Group(1001), checks.Client(777)).With(c.nameOf)
 		c.Check(got == "client billing-1 committed offset 3 for group billing, client 777 did not", "%s", got)
 	})
 }

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -23,7 +24,8 @@ func (c *Cluster) judgeLosses(r *run.Result) {
 	if c.cfg.Lossless && r.Plan.Mode != plan.Lossless { // in that mode, the run has done it
 		r.CountWithheldAsLost()
 	}
-	text, permitted := "", ""
+	var loss testrun.Loss
+	permitted := ""
 	if slices.ContainsFunc(r.Risks, func(risk run.Risk) bool { return run.Allows(risk, r) }) {
 		permitted = testrun.PermittedLoss
 	}
@@ -33,32 +35,34 @@ func (c *Cluster) judgeLosses(r *run.Result) {
 		c.line("this run is not checked: a random crash overlapped another unclean shutdown, such as one of the test, and Kafka may then lose records")
 		return
 	case r.Lost > 0 && (c.cfg.Lossless || hasFailed || r.First() == run.LossRule):
-		text = r.LostText() + permitted
+		loss.Count = r.LostText() + permitted
 		if len(r.Losses) > 0 {
-			text += ": " + c.named(r.Losses[0].Sentence)
+			first := r.Losses[0]
+			loss.Reason, loss.Detail = ": "+cmp.Or(first.Reason, first.Sentence), ": "+first.Say().With(c.nameOf)
 		}
 	case r.CoordinatorLoss() != "" && (c.cfg.Lossless || r.First() == run.LossRule):
-		text = r.CoordinatorLoss() + permitted
+		loss.Count = r.CoordinatorLoss() + permitted
 		if permitted != "" {
-			text += "\n  Topic.Set doesn't apply to internal topics, so use Config.Set"
+			loss.Settings = "\n  Topic.Set doesn't apply to internal topics, so use Config.Set"
 		}
 	default:
 		return
 	}
-	c.seen.LossCodes = []string{string(promise.Lost)}
+	loss.Codes = []string{string(promise.Lost)}
 	for _, risk := range r.Risks {
 		if run.Allows(risk, r) { // a test must not be able to expect the others
-			text += "\n  unsafe: " + risk.String()
-			c.seen.LossCodes = xslices.AppendNew(c.seen.LossCodes, riskCode.Replace(risk.Setting))
+			loss.Settings += "\n  unsafe: " + risk.String()
+			loss.Codes = xslices.AppendNew(loss.Codes, riskCode.Replace(risk.Setting))
 		} else {
 			c.line("also unsafe, but not the cause of this loss: %v", risk)
 		}
 	}
-	loss, i := testrun.Failure{Key: testrun.LosslessKey, At: clock.Instant(r.Virtual), Text: text}, len(c.log.Fails)
+	c.seen.Loss = loss
+	f, i := testrun.Failure{Key: testrun.LosslessKey, At: clock.Instant(r.Virtual), Text: loss.String()}, len(c.log.Fails)
 	if c.cfg.Lossless && r.Lost > 0 && c.seen.Broken != "" { // a check of outputs cannot hold without these records
 		i = 0
 	}
-	c.log.Fails = slices.Insert(c.log.Fails, i, loss)
+	c.log.Fails = slices.Insert(c.log.Fails, i, f)
 }
 
 // surveyServices notes how the services of a complete run have used the brokers.

@@ -116,7 +116,7 @@ func (c *Cluster) verdict(r *run.Result) {
 	case len(r.Violations) > 0 && !onlyLost:
 		v := r.Violations[0]
 		c.seen.BreaksRule = true
-		f := testrun.Failure{Key: v.Rule, At: v.At, Text: fmt.Sprintf("rule %s: %s", checks.RuleTitle(v.Rule), c.named(v.Reason))}
+		f := testrun.Failure{Key: v.Rule, At: v.At, Text: fmt.Sprintf("rule %s: %s", checks.RuleTitle(v.Rule), v.Sentence().With(c.nameOf))}
 		if v.Rule == testrun.PanicRule && c.cfg.Engine != nil {
 			f.Text += "\n  " + strings.Join(v.Events, "\n  ") // its stack
 		}

@@ -2,8 +2,8 @@ package simtest
 
 import (
 	"slices"
-	"strings"
 
+	"trial/checks"
 	"trial/checks/history"
 	"trial/sim/internal/testrun"
 	"trial/sim/report/explain"
@@ -27,7 +27,8 @@ func (c *Cluster) runStory(o *testrun.Outcome, rec *recording.Recording) string 
 	}
 	if !rule {
 		if loss, ok := c.lossToTell(rec, lost == 0); ok {
-			o.Fails[lost].Text = c.withExample(o.Fails[lost].Text, rec, loss, lost == 0)
+			setExample(&o.Loss, loss, lost == 0)
+			o.Fails[lost].Text = o.Loss.String()
 			return o.StoryText(loss.Story, mostLossLines, lost == 0)
 		}
 	}
@@ -59,20 +60,39 @@ func (c *Cluster) lossToTell(rec *recording.Recording, leadsReport bool) (explai
 	return explain.FirstLoss(rec)
 }
 
-// withExample replaces the checker's example in the text of a loss by the record of the story. If the story has a cause, that
-// replaces the checker's general reason.
-func (c *Cluster) withExample(text string, rec *recording.Recording, loss explain.Loss, leadsReport bool) string {
-	if len(rec.Result.Losses) == 0 {
-		return text
-	}
-	sentence := ": " + c.named(rec.Result.Losses[0].Sentence)
-	reason, _, _ := strings.Cut(sentence, "; first: ")
-	if loss.Story.Why != "" {
-		reason = ""
-	}
+// setExample replaces the checker's example of a loss by the record of the story. If the story has a cause, that replaces the
+// checker's general reason.
+func setExample(l *testrun.Loss, loss explain.Loss, leadsReport bool) {
 	which := ". One of them is "
 	if loss.IsFirst && leadsReport {
 		which = ". The first is "
 	}
-	return strings.Replace(text, sentence, reason+which+loss.Name+", sent by "+loss.Producer, 1)
+	if loss.Story.Why != "" {
+		l.Reason = ""
+	}
+	l.Detail = l.Reason + which + loss.Name + ", sent by " + loss.Producer
+}
+
+// nameOf implements checks.Names. Numbers mean nothing to the author of the test, so clients and groups get their names, and a
+// record gets its content: record 1/217 (key "k", value "order 216").
+func (c *Cluster) nameOf(value any, text string) string {
+	switch x := value.(type) {
+	case checks.Client:
+		if name := c.stage.ClientName(int32(x)); name != "" {
+			return "client " + name
+		}
+	case checks.Group:
+		if name := c.stage.GroupName(int32(x)); name != "" {
+			return "group " + name
+		}
+	case history.RecordID:
+		for _, p := range c.producers {
+			for _, s := range p.sent {
+				if x != 0 && s.s.Record == x {
+					return text + ledger.Content(s.Key, s.Value)
+				}
+			}
+		}
+	}
+	return text
 }

@@ -1,7 +1,6 @@
 package blackbox
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
@@ -113,6 +112,6 @@ func (f fromFirst) explain(list []checks.Violation) {
 			}
 		}
 		v.Offset += f.first
-		v.Reason += fmt.Sprintf(" (offsets count from %d, the first one)", f.first)
+		v.Say("%v (offsets count from %d, the first one)", v.Sentence(), f.first)
 	}
 }

@@ -43,7 +43,7 @@ func (r *Report) withoutRenumbered(h *history.History, a *checks.Allowances) *hi
 			name := a.Name(at.part)
 			wrong[at.part] = true
 			found.Rule("L1").As("two-records").FailWith(e.Seq, e.At, checks.AtOffset(name, e.Offset), []checks.Evidence{partlog.Describe(there), partlog.Describe(e)},
-				"%s was delivered from %s with the wrong offset %d: the log has %s there, and this one at offset %d", e.Record.Name(), name, e.Offset, final[at].Name(), there.Offset)
+				"%v was delivered from %s with the wrong offset %d: the log has %v there, and this one at offset %d", e.Record, name, e.Offset, final[at], there.Offset)
 		}
 	}
 	if len(wrong) == 0 {

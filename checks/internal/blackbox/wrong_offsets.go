@@ -67,7 +67,7 @@ func (r *Report) withoutWrongOffsets(h *history.History, a *checks.Allowances) *
 		name := a.Name(part)
 		wrong[part] = true
 		found.Rule("L1").As("wrong-offset").FailWith(e.Seq, e.At, checks.AtOffset(name, e.Offset), []checks.Evidence{partlog.Describe(there), partlog.Describe(e)},
-			"%s was acknowledged in %s with the wrong offset %d: the log has it at offset %d", id.Name(), name, e.Offset, there.Offset)
+			"%v was acknowledged in %s with the wrong offset %d: the log has it at offset %d", id, name, e.Offset, there.Offset)
 	}
 	if len(wrong) == 0 {
 		return h

@@ -105,7 +105,7 @@ func askCluster(e plan.Engine, brokers int32, folder string) (*plan.Offer, error
 }
 
 // run fills in the Offer. It returns the output of the machines in plan.LogNames.
-func (s *session) run(e plan.Engine, brokers int32) (logs []string, err error) {
+func (s *session) run(e plan.Engine, brokers int32) (logs []world.Log, err error) {
 	p, err := plan.ParsePlan(fmt.Sprintf(calmPlan, brokers, shortConsumerSession.Ms()))
 	if err != nil {
 		return nil, err
@@ -155,7 +155,7 @@ func (s *session) ended() error {
 }
 
 // lastLines returns the end of the output of the node that has failed.
-func (s *session) lastLines(logs []string) string {
+func (s *session) lastLines(logs []world.Log) string {
 	const most = 6
 	if s.via == nil { // no node has started
 		return ""
@@ -167,7 +167,7 @@ func (s *session) lastLines(logs []string) string {
 	if id < 1 || int(id) > len(logs) {
 		return ""
 	}
-	lines := strings.Split(strings.TrimRight(logs[id-1], "\n"), "\n")
+	lines := strings.Split(strings.TrimRight(logs[id-1].String(), "\n"), "\n")
 	return fmt.Sprintf("\nThe output of %s ends with:\n%s", plan.NodeName(id), strings.Join(lines[max(len(lines)-most, 0):], "\n"))
 }
 

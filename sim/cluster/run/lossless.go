@@ -24,7 +24,8 @@ func (r *run) checkLossless(res *Result) {
 	res.OutsideModel = r.CrashesOverlapped() && len(res.LossesIn) > 0
 	v := checks.Violation{Rule: LossRule, Seq: -1, At: r.Now(), Offset: -1, Reason: res.CoordinatorLoss()}
 	if res.Lost > 0 {
-		v.Record, v.Reason = res.Losses[0].First, res.LostText()+": "+res.Losses[0].Sentence
+		v.Record = res.Losses[0].First
+		v.Say("%v: %v", checks.Words(res.LostText()), res.Losses[0].Say())
 	}
 	if v.Reason != "" && !res.OutsideModel {
 		res.Violations = append(res.Violations, v)
@@ -69,8 +70,8 @@ func (r *Result) CountWithheldAsLost() {
 	for _, a := range r.Allowed {
 		if a.What == checks.Withheld {
 			r.Lost += a.Count
-			r.Losses = append(r.Losses, LossLine{Case: a.Case, Lost: a.Count,
-				Sentence: "their transaction was committed, but read_committed consumers don't get them, because " + a.Sentence})
+			reason := "their transaction was committed, but read_committed consumers don't get them, because " + a.Reason
+			r.Losses = append(r.Losses, LossLine{checks.Explained(reason, 0, a.Place), a.Case, a.Count})
 		}
 	}
 }

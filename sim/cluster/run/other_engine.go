@@ -1,7 +1,6 @@
 package run
 
 import (
-	"fmt"
 	"slices"
 
 	"trial/checks"
@@ -72,8 +71,9 @@ func (r *run) unreadable() (list []checks.Violation) {
 		t := r.NewestImage().Topic(wanted.Name)
 		for i := range int32(wanted.Partitions) {
 			if p, name := t.Partition(i), plan.PartitionName(wanted.Name, i); p != nil && p.Leader >= 0 && !read[checks.Part{Topic: t.ID, Partition: i}] {
-				list = append(list, checks.Violation{Rule: "V5", Code: "final-read", Seq: -1, At: r.Now(), Offset: -1, Node: p.Leader, Client: int32(world.DumpID), Partition: name,
-					Reason: fmt.Sprintf("%s cannot be read to its end, although all faults have ended and n%d is its leader", name, p.Leader)})
+				v := checks.Violation{Rule: "V5", Code: "final-read", Seq: -1, At: r.Now(), Offset: -1, Node: p.Leader, Client: int32(world.DumpID), Partition: name}
+				v.Say("%s cannot be read to its end, although all faults have ended and n%d is its leader", name, p.Leader)
+				list = append(list, v)
 			}
 		}
 	}

@@ -3,13 +3,13 @@ package run
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/world"
 )
 
 // Verdict is the result of a run in one word.
@@ -64,9 +64,9 @@ type Result struct {
 	Excused    checks.Excused
 
 	// These three are empty with Trial's own engine.
-	Unchecked []string // rules that cannot be checked on the engine
-	Notes     []string // how the engine differs from the lines of the plan
-	Logs      []string // the output of each node, from n1 on
+	Unchecked []string    // rules that cannot be checked on the engine
+	Notes     []string    // how the engine differs from the lines of the plan
+	Logs      []world.Log // the output of each node, from n1 on
 
 	// These three are only for a described engine. Violations then has only what fails the run, with causes before their consequences.
 	Differences []checks.Violation // of the rules with the class checks.Difference
@@ -105,10 +105,9 @@ type Result struct {
 
 // LossLine describes an allowed loss, with the number of lost records.
 type LossLine struct {
-	Sentence string
-	Case     string // loss case, such as C3
-	Lost     int64
-	First    history.RecordID // one of them
+	checks.Explanation
+	Case string // loss case, such as C3
+	Lost int64
 }
 
 // PartitionLoss is an allowed loss of committed records in a partition, which may be that of an internal topic.
@@ -130,7 +129,7 @@ type Probe struct {
 // duplicated or reordered in this way, or the faults of the run would have allowed it.
 func (r *Result) Shows(row string) bool {
 	return slices.ContainsFunc(r.Allowed, func(a checks.Allowed) bool { return a.Case == row && a.Count > 0 }) ||
-		slices.ContainsFunc(r.Ledger, func(e string) bool { return strings.HasPrefix(e, "case "+row+":") })
+		slices.ContainsFunc(r.AllowedLosses, func(l checks.Loss) bool { return l.Case == row })
 }
 
 // Reached reports whether the run reached a probe.

@@ -1,7 +1,6 @@
 package run
 
 import (
-	"fmt"
 	"slices"
 
 	"trial/checks"
@@ -76,7 +75,7 @@ func (r *Result) addAllowed(report *all.Report) {
 		switch a.What {
 		case "lost":
 			r.Lost += a.Count
-			r.Losses = append(r.Losses, LossLine{a.Sentence, a.Case, a.Count, a.First})
+			r.Losses = append(r.Losses, LossLine{a.Explanation, a.Case, a.Count})
 		case "duplicated":
 			r.Duplicated += a.Count
 		}
@@ -88,8 +87,9 @@ func (r *Result) addAllowed(report *all.Report) {
 func (r *Result) checkBudget(at clock.Instant) {
 	for _, l := range r.Losses {
 		if r.Plan.Mode == plan.Budget && checks.LossCaseOf(l.Case).BeyondBudget {
-			r.Violations = append(r.Violations, checks.Violation{Rule: "BUDGET", Seq: -1, At: at, Offset: -1, Record: l.First,
-				Reason: fmt.Sprintf("%d records acknowledged with acks=all were lost although all faults were within the budget: %s (case %s)", l.Lost, l.Sentence, l.Case)})
+			v := checks.Violation{Rule: "BUDGET", Seq: -1, At: at, Offset: -1, Record: l.First}
+			v.Say("%d records acknowledged with acks=all were lost although all faults were within the budget: %v (case %v)", l.Lost, l.Say(), checks.Words(l.Case))
+			r.Violations = append(r.Violations, v)
 		}
 	}
 }

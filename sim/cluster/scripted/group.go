@@ -55,6 +55,7 @@ type GroupConsumer struct {
 	records []Record
 	polled  polledState // with ManualPoll
 	skipped []string
+	late    bool // see PollTimedOut
 	err     error
 	work    *plan.Work // nil if the caller processes the records
 	worked  []Record
@@ -167,6 +168,9 @@ func (g *GroupConsumer) Err() error { return g.err }
 // Skipped lists the partitions of which the group has skipped records, because it had no committed offset and
 // auto.offset.reset is latest.
 func (g *GroupConsumer) Skipped() []string { return g.skipped }
+
+// PollTimedOut reports whether the consumer has ever left its group because it exceeded max.poll.interval.ms.
+func (g *GroupConsumer) PollTimedOut() bool { return g.late }
 
 func (g *GroupConsumer) program() *groupProgram {
 	l, _ := g.node.Program.(*groupProgram)

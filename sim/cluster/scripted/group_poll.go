@@ -133,6 +133,7 @@ func (l *groupProgram) onPollTimeout() {
 		l.awaitPoll()
 		return
 	}
+	l.g.late = true
 	l.h.Logf(engine.Warn, "consumer poll timeout has expired: %s has not polled for %v, so it leaves group %s", l.g.Name(), l.g.cfg.MaxPollInterval, l.g.cfg.GroupID)
 	if l.keepsLostPositions() && len(l.parts) > 0 {
 		l.m.Expire()

@@ -34,24 +34,24 @@ var serviceFaults = []row{
 	{0, "a write arrives after a restart of its broker", "WRITE: late store-write from rest for LEASE; NEXT: kill sender for WHILE" + thenRestart, untargeted},
 	// Uploads have rows of their own, because they may be few among the writes to other services. Data and its index often leave together.
 	{0, "an upload to TARGET arrives after a restart of its broker",
-		"late store-write from VICTIM after kill of sender by LEASE before request PUT NTH for LEASE" + thenRestart, 0},
+		"late store-write from VICTIM after kill of sender by LEASE before request PUT NTH for LEASE" + thenRestart, needsCalls},
 	{0, "two uploads to TARGET arrive after a restart of their broker", "late store-write from VICTIM before request PUT for LEASE; " +
-		"late store-write from VICTIM after kill of sender by LEASE before request PUT 2 for LEASE" + thenRestart, 0},
-	{1, "a broker is paused before an upload to TARGET", "pause VICTIM before request PUT NTH for LEASE", 0},
+		"late store-write from VICTIM after kill of sender by LEASE before request PUT 2 for LEASE" + thenRestart, needsCalls},
+	{1, "a broker is paused before an upload to TARGET", "pause VICTIM before request PUT NTH for LEASE", needsCalls},
 	{0, "a write arrives after its paused broker has lost its lease", "WRITE: late store-write from rest for LEASE; NEXT: pause sender for LEASE", untargeted},
 	{0, "a broker is killed at a write", "WRITE: kill sender for WHILE", untargeted},
 	{0, "a broker loses TARGET, and still has its clients", "cut VICTIM | TARGET for LEASE", 0},
-	{0, "the calls to TARGET fail", "WRITE: refuse call at TARGET with 503 for BRIEFLY", 0},
-	{0, "the calls to TARGET fail after their effect", "WRITE: refuse call-answer at TARGET with 500 for BRIEFLY", 0},
-	{0, "the statements of TARGET fail", "WRITE: refuse statement at TARGET with any for BRIEFLY", 0},
-	{0, "a commit of TARGET fails", `refuse one-statement "COMMIT" at TARGET with any for BRIEFLY`, 0},
+	{0, "the calls to TARGET fail", "WRITE: refuse call at TARGET with 503 for BRIEFLY", needsCalls},
+	{0, "the calls to TARGET fail after their effect", "WRITE: refuse call-answer at TARGET with 500 for BRIEFLY", needsCalls},
+	{0, "the statements of TARGET fail", "WRITE: refuse statement at TARGET with any for BRIEFLY", needsStatements},
+	{0, "a commit of TARGET fails", `refuse one-statement "COMMIT" at TARGET with any for BRIEFLY`, needsStatements},
 	{1, "all calls of a broker arrive after its lease", "WRITE: clog sender > receiver for LEASE", untargeted},
 	{1, "a write arrives after its killed broker has lost its lease", "WRITE: late store-write from rest for LEASE; NEXT: kill sender for LEASE", untargeted},
 	{1, "a broker is paused between two writes", "WRITE: pause sender for LEASE", untargeted},
 	{1, "later writes overtake a write", "WRITE: late store-write from rest for BRIEFLY", untargeted},
-	{1, "the uploads to TARGET fail", `refuse call "PUT" at TARGET with 503 for LEASE` + thenRestart, 0},
-	{1, "the conditional writes to TARGET meet a conflict", `refuse call "conditional PUT" at TARGET with 409 for BRIEFLY`, 0},
-	{1, "a broker starts while the reads of TARGET fail", `kill VICTIM for WHILE; refuse call "GET" at TARGET with 503 for 6s`, 0},
+	{1, "the uploads to TARGET fail", `refuse call "PUT" at TARGET with 503 for LEASE` + thenRestart, needsCalls},
+	{1, "the conditional writes to TARGET meet a conflict", `refuse call "conditional PUT" at TARGET with 409 for BRIEFLY`, needsCalls},
+	{1, "a broker starts while the reads of TARGET fail", `kill VICTIM for WHILE; refuse call "GET" at TARGET with 503 for 6s`, needsCalls},
 	{1, "a broker starts without TARGET", "kill VICTIM for WHILE; cut VICTIM | TARGET for LEASE", 0},
 	{1, "all brokers lose TARGET", "cut BROKERS | TARGET for LEASE", 0},
 	{1, "the clock of a broker is ahead", "clockahead VICTIM by LEASE for 6s", untargeted},
@@ -77,10 +77,8 @@ func (b *builder) lease() clock.Duration {
 
 // fits reports whether a service can have the faults of a row. Only a restart of a service with volumes is sure to keep its data.
 func (r *row) fits(s plan.Service) bool {
-	_, refusal, refuses := strings.Cut(r.faults, "refuse ")
-	hasClass := s.Refuses != "" && strings.HasPrefix(strings.TrimPrefix(refusal, plan.OnePrefix), s.Refuses)
-	needsHTTP := strings.Contains(r.faults, "before request")
-	return (!refuses || hasClass) && (!needsHTTP || s.Refuses == plan.CallClass) && (!r.is(restarts) || s.HasVolumes)
+	return (!r.is(needsCalls) || s.Refuses == plan.CallClass) && (!r.is(needsStatements) || s.Refuses == plan.StatementClass) &&
+		(!r.is(restarts) || s.HasVolumes)
 }
 
 // recipesAtServices returns the product of serviceFaults and the services of a plan.

@@ -15,17 +15,19 @@ type row struct {
 	traits traits
 }
 
-type traits uint8
+type traits uint16
 
 const (
-	restarts     traits = 1 << iota // a process ends
-	onVoter                         // the victim is a controller or a ZooKeeper server, and not a broker
-	onNonVoter                      // only for a victim without a vote: Raft guarantees nothing after a voter has lost its disk
-	untargeted                      // the row has no TARGET
-	onMessage                       // only at a step that is a message
-	onRequest                       // only at a request, and not at its response
-	lastEligible                    // the victim is first made the only eligible replica, see addInterruptedStart
-	handsOver                       // other servers of an ensemble fail as this cause ends
+	restarts        traits = 1 << iota // a process ends
+	onVoter                            // the victim is a controller or a ZooKeeper server, and not a broker
+	onNonVoter                         // only for a victim without a vote: Raft guarantees nothing after a voter has lost its disk
+	untargeted                         // the row has no TARGET
+	onMessage                          // only at a step that is a message
+	onRequest                          // only at a request, and not at its response
+	lastEligible                       // the victim is first made the only eligible replica, see addInterruptedStart
+	handsOver                          // other servers of an ensemble fail as this cause ends
+	needsCalls                         // only at a service that speaks HTTP
+	needsStatements                    // only at a database
 )
 
 func (r *row) is(t traits) bool { return r.traits&t != 0 }

@@ -1,7 +1,9 @@
 package world
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"trial/clock"
 	"trial/engine"
@@ -58,7 +60,36 @@ type BrokerProcess interface {
 type EngineReport struct {
 	Hash  uint64   // of their system calls
 	Notes []string // what else a reader of the verdict should know
-	Logs  []string // the output of the machines in plan.LogNames
+	Logs  []Log    // the output of the machines in plan.LogNames
+}
+
+// Log has the lines that the processes of a machine have printed, and notes about the machine.
+type Log []LogLine
+
+// LogLine is a line of a Log.
+type LogLine struct {
+	At   clock.Instant
+	Kind LineKind
+	Text string
+}
+
+// LineKind tells the notes of a Log from what a process has printed.
+type LineKind uint8
+
+// The kinds of lines.
+const (
+	Printed LineKind = iota
+	PlainNote
+	StartNote   // an incarnation begins
+	WarningNote // such as an error of a store, or an overdue stop
+)
+
+func (log Log) String() string {
+	var b strings.Builder
+	for _, l := range log {
+		fmt.Fprintf(&b, "%4d.%03ds %s\n", l.At.Ms()/1000, l.At.Ms()%1000, l.Text)
+	}
+	return b.String()
 }
 
 // BrokerState is what the run knows of a running node.

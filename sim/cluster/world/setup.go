@@ -164,7 +164,7 @@ func (s *Setup) Unfinished() *sim.Violation {
 }
 
 func (w *Cluster) setupFailure(format string, args ...any) *sim.Violation {
-	return &sim.Violation{Rule: setupRule, At: w.Now(), Node: SetupID, Reason: fmt.Sprintf(format, args...)}
+	return &sim.Violation{Rule: setupRule, At: w.Now(), Node: SetupID, Reason: fmt.Sprintf(format, args...), Format: format}
 }
 
 // Finished reports whether all topics have been created.

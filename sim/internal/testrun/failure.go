@@ -74,6 +74,17 @@ const LosslessKey = "lossless"
 // PermittedLoss follows the number of lost records in the text of that failure, if a setting is to blame.
 const PermittedLoss = ", as the configuration permits"
 
+// Loss has the parts of that failure.
+type Loss struct {
+	Count    string   // how many records are lost
+	Detail   string   // the reason and an example
+	Reason   string   // Detail without the example
+	Settings string   // a line for each unsafe setting
+	Codes    []string // for Config.WantCode
+}
+
+func (l Loss) String() string { return l.Count + l.Detail + l.Settings }
+
 // weaknessKey begins the key of such a failure, so that shrinking never turns a bug of the service into it.
 const weaknessKey = "weakness "
 

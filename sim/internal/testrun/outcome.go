@@ -66,12 +66,12 @@ type Seen struct {
 	Hanging              *exits.Warning // the result of a run with Options.Spared
 
 	// Its failures.
-	Mistakes  map[string][]baseline.Entry // by the keys of their failures
-	Briefs    map[string]Brief            // by the texts of their failures
-	LossCodes []string                    // of the failure with LosslessKey
-	Met       search.Met
-	Stack     []string // of a panic
-	Ends      []string // of processes of services that no fault caused, and differences from real crashes
+	Mistakes map[string][]baseline.Entry // by the keys of their failures
+	Briefs   map[string]Brief            // by the texts of their failures
+	Loss     Loss                        // the failure with LosslessKey
+	Met      search.Met
+	Stack    []string // of a panic
+	Ends     []string // of processes of services that no fault caused, and differences from real crashes
 
 	// The first failure.
 	Broken      string          // the guarantee that it has violated, or ""

@@ -3,7 +3,6 @@ package testrun
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -37,7 +36,7 @@ func (o *Outcome) Printed(i int) Failure {
 	case o.FollowsLoss(i):
 		f.Text = o.BrokenClaim + " fails on the lost records"
 	case i == 1 && o.RepeatsLoss(): // keep only its count and its unsafe settings
-		f.Text = afterLossCount.ReplaceAllString(f.Text, "$1")
+		f.Text = o.Loss.Count + o.Loss.Settings
 	default:
 		f.Text = cmp.Or(o.Briefs[f.Text].Text, f.Text)
 	}
@@ -48,8 +47,6 @@ func (o *Outcome) Printed(i int) Failure {
 func (o *Outcome) RepeatsLoss() bool {
 	return len(o.Fails) == 2 && o.Fails[1].Key == LosslessKey && o.Briefs[o.Fails[0].Text].TellsLoss
 }
-
-var afterLossCount = regexp.MustCompile(`^(.*? lost(?:` + PermittedLoss + `)?)[.:].*`)
 
 // FaultsInEvents returns the faults that the report need not list, because its events show them.
 func (o *Outcome) FaultsInEvents() promise.Faults {
@@ -74,7 +71,7 @@ func (o *Outcome) PassText() string {
 func (o *Outcome) codesOf(f Failure) []string {
 	switch {
 	case f.Key == LosslessKey:
-		return o.LossCodes
+		return o.Loss.Codes
 	case checks.RuleTitle(f.Key) != f.Key:
 		return []string{f.Key}
 	}

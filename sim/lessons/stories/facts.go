@@ -67,8 +67,3 @@ func (r *Run) lastLog(client string) string {
 	}
 	return " The log of " + client + " ends with: " + lines[len(lines)-1] + "."
 }
-
-// pollTimedOut reports whether a consumer has exceeded max.poll.interval.ms.
-func (r *Run) pollTimedOut(consumer string) bool {
-	return slices.ContainsFunc(r.logOf(consumer), func(line string) bool { return strings.HasPrefix(line, "consumer poll timeout has expired") })
-}

@@ -45,15 +45,16 @@ type phase struct {
 
 // member is a consumer with its partitions.
 type member struct {
-	name, group string
-	owns        []string
-	worked      []scripted.Record // the records that it has processed so far
-	working     int               // records that it has received and not processed
-	skipped     []string          // see scripted.GroupConsumer.Skipped
-	err         error
-	up          bool
-	received    []scripted.ShareRecord // of a share consumer
-	shares      bool                   // it is a member of a share group
+	name, group  string
+	owns         []string
+	worked       []scripted.Record // the records that it has processed so far
+	working      int               // records that it has received and not processed
+	skipped      []string          // see scripted.GroupConsumer.Skipped
+	pollTimedOut bool              // see scripted.GroupConsumer.PollTimedOut
+	err          error
+	up           bool
+	received     []scripted.ShareRecord // of a share consumer
+	shares       bool                   // it is a member of a share group
 }
 
 // producer is a producer with its records.
@@ -118,7 +119,7 @@ func phaseOf(stage *run.Stage, t tree) phase {
 	p.controller, _ = stage.Controller()
 	for _, g := range stage.Members() {
 		owns, _ := g.Assignment()
-		p.members = append(p.members, member{g.Name(), g.Group(), owns, g.Worked(), g.Working(), g.Skipped(), g.Err(), stage.Up(g.Name()), nil, false})
+		p.members = append(p.members, member{g.Name(), g.Group(), owns, g.Worked(), g.Working(), g.Skipped(), g.PollTimedOut(), g.Err(), stage.Up(g.Name()), nil, false})
 	}
 	for _, s := range stage.ShareMembers() {
 		reads, epoch := s.Assignment()

@@ -20,7 +20,7 @@ do 5s consumer c1 group.id=billing topics=orders auto.offset.reset=earliest time
 		d, worked, committed := r.deliveries("c1"), len(r.worked("c1")), r.committed("c1")
 		a.row("records", "processed", "different ones", "committed offset")
 		a.row(d.sent, worked, d.once+d.more, committed)
-		if !r.pollTimedOut("c1") {
+		if !r.end().member("c1").pollTimedOut {
 			a.claim(d.more == 0, "c1 called poll in time, and processed no record twice. It has processed "+count(d.once, "record")+" so far.", d.String())
 			return
 		}

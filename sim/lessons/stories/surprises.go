@@ -129,9 +129,9 @@ func (r *Run) memberSurprise(m member) string {
 		return fmt.Sprintf("%s left its group permanently: %v.", m.name, m.err)
 	case !r.joined(m.name) && !m.shares:
 		return m.name + " had not joined its group when the story ended."
-	case r.pollTimedOut(m.name) && !r.expects(pollTimeouts):
+	case m.pollTimedOut && !r.expects(pollTimeouts):
 		return m.name + " did not call poll within max.poll.interval.ms, and left its group."
-	case (expired || late) && !r.disturbed(m.name) && !r.pollTimedOut(m.name):
+	case (expired || late) && !r.disturbed(m.name) && !m.pollTimedOut:
 		return "The coordinator removed " + m.name + " from its group, because its requests came too late."
 	case len(m.skipped) > 0 && !r.expects(skips):
 		return fmt.Sprintf("%s skipped the first records of %s (auto.offset.reset=latest).", m.name, list(m.skipped))

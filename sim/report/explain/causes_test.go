@@ -222,8 +222,9 @@ func TestTheMissingProducerEpochIsNamed(t *testing.T) {
 }
 
 func TestListsInReasonsHaveNoBrackets(t *testing.T) {
-	x := newTeller(&recording.Recording{}, checks.Violation{Seq: -1})
-	if got := x.names(`the members ["a" "b"] of group "g", the sequence numbers 0 to 0 and the sequence numbers 1 to 2`); got != "the members a and b of group g, sequence number 0 and the sequence numbers 1 to 2" {
+	v := checks.Violation{Seq: -1}
+	v.Say("the members %q of group %q, the ISR %v, %v and %v%v", []string{"a", "b"}, "g", []int32{1, 2}, checks.Sequences{}, checks.Sequences{First: 1, Last: 2}, checks.Citation(7))
+	if got := newTeller(&recording.Recording{}, v).reason(); got != "The members a and b of group g, the ISR n1 and n2, sequence number 0 and sequence numbers 1 to 2." {
 		t.Error(got)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"trial/engine"
 	"trial/internal/data/xslices"
 	"trial/internal/text/escape"
+	"trial/sim/cluster/world"
 	"trial/sim/report/recording"
 )
 
@@ -36,9 +37,13 @@ func (t *teller) startLines(log []recording.Line, node int32, from, until clock.
 	return lines
 }
 
-// warning matches the levels of common log formats, and the notes about an error of a store and an overdue stop.
-// It only selects lines for the reader.
-var warning = regexp.MustCompile(`(?i)\b(warn|warning|wrn|error|fatal|panic|panicked)\b|^\* \S+ (gets |is killed, because)`)
+// warning matches the levels of common log formats.
+var warning = regexp.MustCompile(`(?i)\b(warn|warning|wrn|error|fatal|panic|panicked)\b`)
+
+// isWarning only selects lines for the reader.
+func isWarning(l recording.Line) bool {
+	return l.Kind == world.WarningNote || l.Kind == world.Printed && warning.MatchString(l.Text)
+}
 
 var wordWithDigit = regexp.MustCompile(`\w*\d\w*`)
 
@@ -55,7 +60,7 @@ func (t *teller) logOf(node int32, from, until, begin, end clock.Instant) []Step
 		if l.At <= until && (node == 0 || int32(l.Node) == node) {
 			own = append(own, i)
 		}
-		if begin <= l.At && l.At <= end && len(warnings) < mostWarnings && warning.MatchString(l.Text) && !slices.Contains(kinds, kindOfLine(l.Text)) {
+		if begin <= l.At && l.At <= end && len(warnings) < mostWarnings && isWarning(l) && !slices.Contains(kinds, kindOfLine(l.Text)) {
 			warnings, kinds = append(warnings, i), append(kinds, kindOfLine(l.Text))
 		}
 	}
@@ -65,7 +70,7 @@ func (t *teller) logOf(node int32, from, until, begin, end clock.Instant) []Step
 	}
 	first := max(len(recent)-mostLogLines, 0)
 	if i := slices.IndexFunc(recent, func(i int) bool {
-		return log[i].At >= from.Add(-clock.Ms(10)) && warning.MatchString(log[i].Text)
+		return log[i].At >= from.Add(-clock.Ms(10)) && isWarning(log[i])
 	}); i >= 0 {
 		first = min(first, i) // the top of a stack says more than its end
 	}
@@ -137,9 +142,9 @@ func (t *teller) unusualLines(e *evidence, s *Story, at clock.Instant) (lines []
 		}
 		switch {
 		case l.At < begin || l.At > cmp.Or(e.done, end):
-		case l.Level >= engine.Warn || warning.MatchString(l.Text):
+		case l.Level >= engine.Warn || isWarning(l):
 			warnings = append(warnings, l)
-		case strings.TrimSpace(l.Text) == "" || strings.HasPrefix(l.Text, "* "): // the steps have the starts and ends
+		case strings.TrimSpace(l.Text) == "" || l.Kind != world.Printed: // the steps have the starts and ends
 		case slices.ContainsFunc(t.r.Changes, starting):
 			ofStarts = append(ofStarts, l)
 		case l.At <= at:

@@ -3,8 +3,8 @@ package explain
 import (
 	"fmt"
 	"slices"
-	"strings"
 
+	"trial/checks"
 	"trial/engine/kafka/view"
 )
 
@@ -172,7 +172,9 @@ func (t *teller) role() string {
 // abortedUnlisted explains a response that lacks an aborted transaction.
 func abortedUnlisted(t *teller) {
 	f := t.trigger.Fact.(view.FetchServed)
-	t.did = strings.Replace(t.did, "a read_committed consumer", t.asker(f.Asked)+" (read_committed)", 1)
+	t.did = t.sentence(t.v.Sentence().With(func(value any, text string) string {
+		return chosen(value == checks.Reader{}, t.asker(f.Asked)+" (read_committed)", t.nameOf(value, text))
+	}))
 	marker, at, node := t.partition().Last(func(a view.Appended) bool { return a.Control && a.Base >= t.v.Offset && a.AsLeader })
 	if at >= 0 {
 		t.tell(9, at, node, "n%d appended the abort marker of %s to %s at offset %d", node, t.producer(marker.Producer.ID, marker.Producer.Epoch), t.part.name, marker.Base)

@@ -19,7 +19,7 @@ func Stall(r *recording.Recording) string {
 	text, client, until := sentence(r.Result.Note), int32(0), clock.Instant(r.Result.Virtual)
 	if len(r.Result.Violations) > 0 {
 		t := newTeller(r, r.Result.Violations[0])
-		text, client, until = t.sentence(t.names(t.v.Reason)), t.v.Client, t.at
+		text, client, until = t.reason(), t.v.Client, t.at
 	}
 	if len(r.Plan.Faults) > 0 { // they explain the earlier errors
 		return text + usualError(r, client, clock.Instant(r.Plan.For), until)

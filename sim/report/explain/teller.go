@@ -6,7 +6,6 @@ import (
 	"math"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -175,75 +174,51 @@ func (t *teller) producer(id int64, epoch int16) string {
 	return cmp.Or(t.r.Name(t.r.Producer(id, epoch)), fmt.Sprintf("producer id %d", id))
 }
 
-var (
-	uuid      = regexp.MustCompile(`-[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f-]{20,}$`)
-	quoted    = regexp.MustCompile(`(?:member )?"([^"]*)"`)
-	clientID  = regexp.MustCompile(`\bclient ([0-9]+)\b`)
-	producers = regexp.MustCompile(`\bproducer id ([0-9]+) \(producer epoch ([0-9]+)\)`)
-	plainID   = regexp.MustCompile(`\bproducer id ([0-9]+)\b`)
-	lists     = regexp.MustCompile(`\[([0-9]+(?: [0-9]+)*)\]`)
-	memberID  = regexp.MustCompile(`(?:\bmember )?[\w.-]*-[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b`)
-	topicID   = regexp.MustCompile(`\bpartition ([0-9]+) of topic ([0-9a-f]{8,32})\b`)
-	session   = regexp.MustCompile(`\bconsumer session [0-9]+`)
-	// a list of strings, as fmt prints it with %q
-	quotedList = regexp.MustCompile(`\["[^"]*"(?: "[^"]*")*\]`)
-	quotedName = regexp.MustCompile(`"[^"]*"`)
-	sequence   = regexp.MustCompile(`\b(?:the )?sequence numbers ([0-9]+) to ([0-9]+)\b`)
-	events     = regexp.MustCompile(` \(event [0-9]+\)`)
-)
+var uuid = regexp.MustCompile(`-[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f-]{20,}$`)
 
 // short removes the random part of a member id.
 func short(id string) string { return uuid.ReplaceAllString(id, "") }
 
-// names replaces ids in the sentence of a checker by the names in the plan.
-func (t *teller) names(s string) string {
-	s = quotedList.ReplaceAllStringFunc(s, func(m string) string { return enumerate(quotedName.FindAllString(m, -1)) })
-	s = sequence.ReplaceAllStringFunc(s, func(m string) string {
-		if x := sequence.FindStringSubmatch(m); x[1] == x[2] {
-			return "sequence number " + x[1]
+// reason returns the sentence of the violation with the names of the plan.
+func (t *teller) reason() string { return t.sentence(t.v.Sentence().With(t.nameOf)) }
+
+// nameOf implements checks.Names.
+func (t *teller) nameOf(value any, text string) string {
+	switch x := value.(type) {
+	case string:
+		return t.quoted(x)
+	case []string:
+		return chosen(len(x) == 0, text, enumerate(xslices.Map(x, t.quoted)))
+	case []int32:
+		return chosen(len(x) == 0, text, brokers(x))
+	case checks.Member:
+		return t.member(string(x))
+	case checks.Client:
+		return cmp.Or(t.r.Name(int32(x)), text)
+	case checks.Session:
+		return cmp.Or(t.r.Name(t.v.Client), text)
+	case checks.Producer:
+		return cmp.Or(t.r.Name(t.r.Producer(x.ID, x.Epoch)), text)
+	case checks.ProducerID:
+		return cmp.Or(t.r.Name(t.r.Producer(int64(x), math.MaxInt16)), text)
+	case checks.Sequences:
+		return chosen(x.First == x.Last, fmt.Sprint("sequence number ", x.First), text)
+	case checks.PartitionByID:
+		if topic := t.r.Topic(x.Topic); topic != "" {
+			return plan.PartitionName(topic, x.Partition)
 		}
-		return m
-	})
-	s = quoted.ReplaceAllStringFunc(s, func(m string) string {
-		id := quoted.FindStringSubmatch(m)[1]
-		if uuid.MatchString(id) || t.r.Member(id) != 0 {
-			return t.member(id)
-		}
-		return strings.ReplaceAll(m, `"`, "")
-	})
-	s = memberID.ReplaceAllStringFunc(s, func(m string) string {
-		return cmp.Or(t.r.Name(t.r.Member(strings.TrimPrefix(m, "member "))), m)
-	})
-	s = topicID.ReplaceAllStringFunc(s, func(m string) string {
-		x := topicID.FindStringSubmatch(m)
-		for _, p := range t.index.Partitions {
-			if p.Name != "" && strings.HasPrefix(fmt.Sprintf("%x", p.ID), x[2]) && strconv.Itoa(int(p.Partition)) == x[1] {
-				return p.Name
-			}
-		}
-		return m
-	})
-	if who := t.r.Name(t.v.Client); who != "" {
-		s = session.ReplaceAllString(s, who)
+	case checks.Citation:
+		return ""
 	}
-	s = clientID.ReplaceAllStringFunc(s, func(m string) string {
-		id, _ := strconv.ParseInt(clientID.FindStringSubmatch(m)[1], 10, 32)
-		return cmp.Or(t.r.Name(int32(id)), m)
-	})
-	s = producers.ReplaceAllStringFunc(s, func(m string) string {
-		x := producers.FindStringSubmatch(m)
-		id, _ := strconv.ParseInt(x[1], 10, 64)
-		epoch, _ := strconv.ParseInt(x[2], 10, 16)
-		return cmp.Or(t.r.Name(t.r.Producer(id, int16(epoch))), m)
-	})
-	s = plainID.ReplaceAllStringFunc(s, func(m string) string {
-		id, _ := strconv.ParseInt(plainID.FindStringSubmatch(m)[1], 10, 64)
-		return cmp.Or(t.r.Name(t.r.Producer(id, 1<<15-1)), m)
-	})
-	s = lists.ReplaceAllStringFunc(s, func(m string) string {
-		return enumerate(strings.Fields("n" + strings.ReplaceAll(m[1:len(m)-1], " ", " n")))
-	})
-	return events.ReplaceAllString(s, "")
+	return text
+}
+
+// quoted returns a name without quotes, or the client that has used it as its member id.
+func (t *teller) quoted(name string) string {
+	if uuid.MatchString(name) || t.r.Member(name) != 0 {
+		return t.member(name)
+	}
+	return name
 }
 
 var name = regexp.MustCompile(`^[a-z]*[0-9-]`) // n2, c9, t-0

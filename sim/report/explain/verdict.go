@@ -86,7 +86,7 @@ func lostByGroups(r *recording.Recording) string {
 // Violation explains one violation of a run. The last step is the wrong act.
 func Violation(r *recording.Recording, v checks.Violation) Story {
 	t := newTeller(r, v)
-	t.did, t.promise = t.sentence(t.names(v.Reason)), promiseOf(v.Rule, v.Fact)
+	t.did, t.promise = t.reason(), promiseOf(v.Rule, v.Fact)
 	if r.Result.Described() {
 		return t.fromRequests()
 	}

@@ -3,7 +3,6 @@ package recording
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"trial/clock"
 	"trial/engine"
@@ -14,11 +13,8 @@ import (
 // notes, such as the error that a store has returned.
 func (r *Recording) BrokerLog() (lines []Line) {
 	for i, log := range r.Result.Logs[:min(len(r.Result.Logs), int(r.Plan.Brokers))] {
-		for line := range strings.SplitSeq(log, "\n") {
-			time, text, _ := strings.Cut(strings.TrimLeft(line, " "), " ")
-			if at, err := clock.Parse(time); err == nil {
-				lines = append(lines, Line{At: clock.Instant(at), Node: engine.NodeID(i + 1), Text: text})
-			}
+		for _, l := range log {
+			lines = append(lines, Line{At: clock.Instant(clock.Ms(l.At.Ms())), Node: engine.NodeID(i + 1), Text: l.Text, Kind: l.Kind})
 		}
 	}
 	if lines == nil {

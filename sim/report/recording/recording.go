@@ -20,6 +20,7 @@ import (
 	"trial/engine"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/world"
 )
 
 // Recording is one run with all its events.
@@ -67,6 +68,7 @@ type Line struct {
 	Node  engine.NodeID
 	Level engine.Level
 	Text  string
+	Kind  world.LineKind
 }
 
 // Run runs a plan and records it.
@@ -124,7 +126,7 @@ func Along(r *Recording, o run.RunOptions) run.RunOptions {
 	}
 	all.OnFrame = both(o.OnFrame, r.frames.add)
 	all.OnLog = both4(o.OnLog, func(at clock.Instant, node engine.NodeID, level engine.Level, line string) {
-		r.Log = append(r.Log, Line{at, node, level, line})
+		r.Log = append(r.Log, Line{At: at, Node: node, Level: level, Text: line})
 	})
 	all.OnExit = func(at clock.Instant, node engine.NodeID, err error) {
 		if o.OnExit != nil {

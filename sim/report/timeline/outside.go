@@ -91,7 +91,7 @@ func OfOutside(o *Outside) *Doc {
 		v := o.Violations[0]
 		story.Rule, story.Name, story.Promise = v.Rule, ruleName(v.Rule), explain.Promise(v.Rule)
 		story.Partition, story.Offset, story.Record = v.Partition, v.Offset, v.Record
-		story.Steps = []explain.Step{{At: v.At, Text: b.clientNames(v.Reason), Partition: v.Partition, Wrong: true}}
+		story.Steps = []explain.Step{{At: v.At, Text: b.reason(v), Partition: v.Partition, Wrong: true}}
 	}
 	b.story(story)
 	if i := slices.IndexFunc(b.sends, func(s send) bool { return s.fate == lost }); i >= 0 && b.doc.Story.Partition < 0 {

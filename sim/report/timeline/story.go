@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"trial/checks"
@@ -69,7 +68,7 @@ func (b *builder) violations(rule string) {
 	b.doc.Violations = []Violation{}
 	for _, v := range b.r.Result.Violations {
 		x := Violation{
-			Rule: v.Rule, Name: ruleName(v.Rule), At: us(v.At), Reason: b.clientNames(v.Reason), Events: v.Events,
+			Rule: v.Rule, Name: ruleName(v.Rule), At: us(v.At), Reason: b.reason(v), Events: v.Events,
 			Promise: explain.Promise(v.Rule), Node: b.node(v.Node), Client: b.node(v.Client), Partition: b.partitionNamed(v.Partition), Group: b.groupNamed(v.Group), Offset: v.Offset,
 		}
 		b.doc.Violations = append(b.doc.Violations, x)
@@ -84,19 +83,15 @@ func (b *builder) violations(rule string) {
 	}
 }
 
-var (
-	words    = regexp.MustCompile(`[A-Za-z0-9_.-]*[A-Za-z0-9_]`)
-	clientID = regexp.MustCompile(`\bclient ([0-9]+)\b`)
-)
+var words = regexp.MustCompile(`[A-Za-z0-9_.-]*[A-Za-z0-9_]`)
 
-// clientNames replaces "client 103" by the name of the client.
-func (b *builder) clientNames(s string) string {
-	return clientID.ReplaceAllStringFunc(s, func(m string) string {
-		id, _ := strconv.Atoi(strings.TrimPrefix(m, "client "))
-		if n := b.node(int32(id)); n >= 0 {
-			return b.doc.Nodes[n].Name
+// reason returns the sentence of a violation with the names of clients.
+func (b *builder) reason(v checks.Violation) string {
+	return v.Sentence().With(func(value any, text string) string {
+		if id, is := value.(checks.Client); is && b.node(int32(id)) >= 0 {
+			return b.doc.Nodes[b.node(int32(id))].Name
 		}
-		return m
+		return text
 	})
 }
 

@@ -20,7 +20,7 @@ func WriteLogs(dir string, r *run.Result) error {
 	}
 	write("run.plan", r.Plan.String())
 	for i, log := range r.Logs {
-		write(plan.LogNames(&r.Plan)[i]+".log", escape.Text(log))
+		write(plan.LogNames(&r.Plan)[i]+".log", escape.Text(log.String()))
 	}
 	return err
 }

@@ -3,6 +3,7 @@
 package described
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -111,7 +112,7 @@ func TestTheClockOfAServiceDoesNotJump(t *testing.T) {
 	for _, e.Offer.ServicesStart = range []clock.Duration{e.Offer.ServicesStart, 40 * clock.Second} { // the second time is too short
 		r := run.Run(leasebroker.Plan(e, "5s pause store for 0.1s"), run.RunOptions{})
 		leasebroker.Expect(t, r, `got 00:00:\d\d at 00:00:`)
-		if all := strings.Join(r.Logs, ""); strings.Contains(all, "has jumped") || r.Faults != 1 {
+		if all := fmt.Sprint(r.Logs); strings.Contains(all, "has jumped") || r.Faults != 1 {
 			t.Errorf("%d faults:\n%s", r.Faults, all)
 		}
 	}

@@ -1,6 +1,7 @@
 package leasebroker
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -45,7 +46,7 @@ faults
 // Expect requires a pass without a skipped fault, and patterns in the notes or the logs.
 func Expect(t *testing.T, r run.Result, patterns ...string) {
 	t.Helper()
-	all := strings.Join(slices.Concat(r.Notes, r.Logs), "\n")
+	all := strings.Join(r.Notes, "\n") + "\n" + fmt.Sprint(r.Logs)
 	missing := slices.DeleteFunc(slices.Clone(patterns), func(p string) bool { return regexp.MustCompile(p).MatchString(all) })
 	if r.Verdict != run.Pass || r.Skipped > 0 || len(missing) > 0 {
 		t.Errorf("%v%s; skipped %q; missing %q in:\n%s", r.Plan.Faults, r.Sentence(), r.Missed, missing, all)

@@ -29,7 +29,7 @@ var (
 // OnKafka runs each plan in a subtest.
 func OnKafka(t *testing.T, plans []storedplans.Plan) {
 	each(t, plans, func(r *run.Result) bool {
-		return slices.Contains(r.Unchecked, "W2") && strings.Contains(r.Logs[0], "Kafka")
+		return slices.Contains(r.Unchecked, "W2") && strings.Contains(r.Logs[0].String(), "Kafka")
 	})
 }
 

@@ -118,7 +118,7 @@ func Record(seed uint64, e *plan.Engine) (rec *oracle.Recording, output string, 
 	r.Recording = oracle.Recording{Seed: seed, ClusterID: world.ClusterID, Settings: p.BrokerSettings()}
 	err = r.run()
 	if w.Other != nil {
-		output = w.Other.Close().Logs[0]
+		output = w.Other.Close().Logs[0].String()
 	}
 	return &r.Recording, output, err
 }

@@ -3,7 +3,6 @@ package effect
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"trial/internal/data/xslices"
@@ -134,10 +133,10 @@ func (t *Tracker) unfinished(f *flow) promise.Records {
 
 // awaited says what settle waits for.
 func (t *Tracker) awaited(recovered bool) string {
-	var missing []string
+	var missing, targets []string
 	for _, f := range t.flows {
-		if n := len(f.missing); n > 0 && !slices.ContainsFunc(missing, func(text string) bool { return strings.HasSuffix(text, " in "+f.Target()) }) {
-			missing = append(missing, phrase.Count(n, "effect")+" in "+f.Target())
+		if n := len(f.missing); n > 0 && !slices.Contains(targets, f.Target()) {
+			missing, targets = append(missing, phrase.Count(n, "effect")+" in "+f.Target()), append(targets, f.Target())
 		}
 	}
 	switch open := t.traffic.Pending(); {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"trial/internal/data/xslices"
 	"trial/internal/text/phrase"
@@ -21,7 +20,7 @@ import (
 type omissions struct {
 	notes      coverage.Notes
 	exits      exits.Tally
-	limits     []string
+	limits     []linux.Note
 	hasStrays  bool // the first run with some has left its notes about them
 	skipped    []world.SkippedFault
 	faults     int              // of the rounds that have begun
@@ -79,15 +78,12 @@ func (c *omissions) addCode(o *Run) {
 	c.hasRuntime = c.hasRuntime || slices.ContainsFunc(o.Files, debugger.Supports)
 }
 
-// addLimits adds notes of a World. Those in the form "heading: a; b" are joined if they have the same heading.
-func (c *omissions) addLimits(notes []string) {
+// addLimits adds notes of a World, and joins the items of those with the same text.
+func (c *omissions) addLimits(notes []linux.Note) {
 	for _, note := range notes {
-		heading, items, isList := strings.Cut(note, ": ")
-		known := xslices.FindOrAdd(&c.limits, note, func(s *string) bool { return *s == note || isList && strings.HasPrefix(*s, heading+": ") })
-		for item := range strings.SplitSeq(items, "; ") {
-			if _, has, _ := strings.Cut(*known, ": "); isList && !slices.Contains(strings.Split(has, "; "), item) {
-				*known += "; " + item
-			}
+		known := xslices.FindOrAdd(&c.limits, linux.Note{Text: note.Text}, func(n *linux.Note) bool { return n.Text == note.Text })
+		for _, item := range note.Items {
+			known.Items = xslices.AppendNew(known.Items, item)
 		}
 	}
 }
@@ -98,9 +94,9 @@ func (c *omissions) notesWith(last *Run) []verdict.Note {
 	c.addCode(last)
 	limit := verdict.Note{Code: "not-simulated"}
 	if last.Verdict() == Pass {
-		return slices.Concat(c.notes.OfAll(), limit.Each(c.limits...))
+		return slices.Concat(c.notes.OfAll(), limit.Each(xslices.Map(c.limits, linux.Note.String)...))
 	}
-	return slices.Concat(c.notes.Beside(slices.Concat(last.strayNotes(), last.notes())), limit.Each(last.Limits...))
+	return slices.Concat(c.notes.Beside(slices.Concat(last.strayNotes(), last.notes())), limit.Each(xslices.Map(last.Limits, linux.Note.String)...))
 }
 
 // report adds the coverage to a report that has its verdict.

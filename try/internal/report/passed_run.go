@@ -28,7 +28,7 @@ type PassedRun struct {
 	Skipped         []world.SkippedFault
 	Seen            *service.Map
 	Notes           []verdict.Note
-	Limits          []string
+	Limits          []linux.Note
 	Gaps            []verdict.Shortfall
 	Account         []passedRound
 	Checks          map[string]int64

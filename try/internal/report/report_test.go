@@ -228,8 +228,8 @@ func TestAPassSaysHowMuchOfALoadWasSent(t *testing.T) {
 }
 
 func TestEachNoteBelongsToItsRun(t *testing.T) {
-	first := Run{Outcome: world.Outcome{Limits: []string{"not simulated: a; b", "port 9092 is taken"}, Ruling: ruling.Ruling{Notes: verdict.Note{}.Each("once", "killed")}}, Effects: effect.Totals{StrayNotes: []string{"3 strays"}}}
-	last := Run{Outcome: world.Outcome{Limits: []string{"not simulated: b; c", "refused: d", "port 9092 is taken"}, Ruling: ruling.Ruling{Notes: verdict.Note{}.Each("once", "last")}}, Effects: effect.Totals{StrayNotes: []string{"4 strays"}}}
+	first := Run{Outcome: world.Outcome{Limits: []linux.Note{{Text: "not simulated", Items: []string{"a", "b"}}, {Text: "port 9092 is taken"}}, Ruling: ruling.Ruling{Notes: verdict.Note{}.Each("once", "killed")}}, Effects: effect.Totals{StrayNotes: []string{"3 strays"}}}
+	last := Run{Outcome: world.Outcome{Limits: []linux.Note{{Text: "not simulated", Items: []string{"b", "c"}}, {Text: "refused", Items: []string{"d"}}, {Text: "port 9092 is taken"}}, Ruling: ruling.Ruling{Notes: verdict.Note{}.Each("once", "last")}}, Effects: effect.Totals{StrayNotes: []string{"4 strays"}}}
 	first.Situation = &service.Situation{Name: "stop"}
 	failed, interrupted := last, last
 	failed.Failure, interrupted.Interrupted = &ruling.Failure{Failure: promise.Failure{Promise: keptPromise}}, true

@@ -14,7 +14,7 @@ func (w *World) CheckBrokers() {
 	o.Ruling = checker.Brokers(o.Ruling, res, o.Rounds, cutShort)
 	o.BrokerLogs = map[string]string{}
 	for i, log := range res.Logs {
-		o.BrokerLogs[plan.LogNames(&res.Plan)[i]] = log
+		o.BrokerLogs[plan.LogNames(&res.Plan)[i]] = log.String()
 	}
 	o.Checks = map[string]int64{}
 	for _, e := range res.Evaluations {

@@ -32,7 +32,7 @@ type Outcome struct {
 
 	Output     []linux.Line
 	BrokerLogs map[string]string // of the machines of another engine
-	Limits     []string          // see linux.World.Notes
+	Limits     []linux.Note      // see linux.World.Notes
 	Checks     map[string]int64  // evaluations by rule
 	Files      []string          // of the host that programs have read
 	Code       linux.Coverage

@@ -128,24 +128,24 @@ func (c *checker) onCommitted(e *history.Event) {
 	switch events := []checks.Evidence{c.event(a.newer), c.event(a.seq), c.event(e.Seq)}; {
 	case a.newer >= 0 && c.a.Described && c.h.At(a.seq).Generation == c.h.At(a.newer).Generation:
 		c.r.g5.As("same-generation").FailWith(e.Seq, e.At, c.objects(s, a.offset), events,
-			"group %d accepted offset %d of %s from client %d, but it had also given the partition to client %d, with the same generation %d",
-			s.group, a.offset, c.part(s.part).name, e.Client, c.h.At(a.newer).Client, c.h.At(a.newer).Generation)
+			"%v accepted offset %d of %s from %v, but it had also given the partition to %v, with the same generation %d",
+			checks.Group(s.group), a.offset, c.part(s.part).name, checks.Client(e.Client), checks.Client(c.h.At(a.newer).Client), c.h.At(a.newer).Generation)
 	case a.newer >= 0 && a.at < 0 && c.a.Described: // another request has another handler, so this is another kind of failure
 		c.r.g5.As("stale-in-transaction").FailWith(e.Seq, e.At, c.objects(s, a.offset), events,
-			"group %d accepted offset %d of %s in a transaction of client %d with the stale generation %d, but the partition already had an owner in generation %d",
-			s.group, a.offset, c.part(s.part).name, e.Client, c.h.At(a.seq).Generation, c.h.At(a.newer).Generation)
+			"%v accepted offset %d of %s in a transaction of %v with the stale generation %d, but the partition already had an owner in generation %d",
+			checks.Group(s.group), a.offset, c.part(s.part).name, checks.Client(e.Client), c.h.At(a.seq).Generation, c.h.At(a.newer).Generation)
 	case a.newer >= 0:
 		c.r.g5.As("stale").FailWith(e.Seq, e.At, c.objects(s, a.offset), events,
-			"group %d accepted offset %d of %s from client %d in generation %d, but the partition already had an owner in generation %d",
-			s.group, a.offset, c.part(s.part).name, e.Client, c.h.At(a.seq).Generation, c.h.At(a.newer).Generation)
+			"%v accepted offset %d of %s from %v in generation %d, but the partition already had an owner in generation %d",
+			checks.Group(s.group), a.offset, c.part(s.part).name, checks.Client(e.Client), c.h.At(a.seq).Generation, c.h.At(a.newer).Generation)
 	case a.fenced >= 0:
 		events[0] = c.event(a.fenced)
 		c.r.g5.As("replaced-instance").FailWith(e.Seq, e.At, c.objects(s, a.offset), events,
-			"group %d accepted offset %d of %s from client %d, but another process had already joined with its group.instance.id",
-			s.group, a.offset, c.part(s.part).name, e.Client)
+			"%v accepted offset %d of %s from %v, but another process had already joined with its group.instance.id",
+			checks.Group(s.group), a.offset, c.part(s.part).name, checks.Client(e.Client))
 	default:
 		c.r.g6.As("not-owner").FailWith(e.Seq, e.At, c.objects(s, a.offset), events[1:],
-			"client %d committed offset %d of %s for group %d, but it did not own the partition", e.Client, a.offset, c.part(s.part).name, s.group)
+			"%v committed offset %d of %s for %v, but it did not own the partition", checks.Client(e.Client), a.offset, c.part(s.part).name, checks.Group(s.group))
 	}
 }
 
@@ -296,7 +296,7 @@ func (c *checker) checkRead(s *groupPartition, r *read, latest []int64) {
 		if r.final && r.offset >= 0 && !asNone && !c.explainedByUnknown(s, r) && !c.excused("G6", s, r.offset) {
 			e := c.h.At(r.to)
 			c.r.g6.As("never-committed").FailWith(e.Seq, e.At, c.objects(s, r.offset), []checks.Evidence{c.event(e.Seq)},
-				"group %d has committed offset %d of %s at the end, but no client committed it", s.group, r.offset, c.part(s.part).name)
+				"%v has committed offset %d of %s at the end, but no client committed it", checks.Group(s.group), r.offset, c.part(s.part).name)
 		}
 		return // the group started according to auto.offset.reset
 	}
@@ -321,12 +321,12 @@ func (c *checker) checkRead(s *groupPartition, r *read, latest []int64) {
 	}
 	if !r.none {
 		c.r.g6.As("wrong-offset").FailWith(e.Seq, e.At, c.objects(s, r.offset), events,
-			"group %d got offset %d of %s, but the last committed offset is %d", s.group, r.offset, c.part(s.part).name, done.offset)
+			"%v got offset %d of %s, but the last committed offset is %d", checks.Group(s.group), r.offset, c.part(s.part).name, done.offset)
 		return
 	}
 	if age < c.kept(s.group) && (r.final || c.part(s.part).ended > r.to) && !c.excused("G10", s, done.offset) {
 		c.r.g10.As("missing").FailWith(e.Seq, e.At, c.objects(s, done.offset), events,
-			"group %d has no committed offset of %s, but offset %d was committed only %v before", s.group, c.part(s.part).name, done.offset, age)
+			"%v has no committed offset of %s, but offset %d was committed only %v before", checks.Group(s.group), c.part(s.part).name, done.offset, age)
 	}
 }
 

@@ -147,7 +147,7 @@ func (c *checker) nextGeneration(g *group, m *member, e *history.Event) {
 		return
 	}
 	c.r.g4.FailWith(e.Seq, e.At, nil, []checks.Evidence{c.event(g.seq), c.event(m.seq), c.event(e.Seq)},
-		"group %d returned to generation %d: client %d joined it, but a member had already got generation %d before the client sent its request", g.id, e.Generation, e.Client, known.generation)
+		"%v returned to generation %d: %v joined it, but a member had already got generation %d before the client sent its request", checks.Group(g.id), e.Generation, checks.Client(e.Client), known.generation)
 }
 
 // knownAt returns the newest generation that a member had received at the given time.
@@ -232,7 +232,7 @@ func (c *checker) twoOwners(s *groupPartition, generation int32, o owner, e *his
 		return
 	}
 	c.r.g2.As("two-owners").FailWith(e.Seq, e.At, &checks.Subject{Group: fmt.Sprint("g", s.group)}, []checks.Evidence{c.event(o.seq), c.event(e.Seq)},
-		"%s has two owners in generation %d of group %d: client %d and client %d", c.part(s.part).name, generation, s.group, o.client, e.Client)
+		"%s has two owners in generation %d of %v: %v and %v", c.part(s.part).name, generation, checks.Group(s.group), checks.Client(o.client), checks.Client(e.Client))
 }
 
 // fenceStatic fences a process when another process joins with the same group.instance.id.
@@ -286,8 +286,8 @@ func (c *checker) checkComplete(g *group) {
 	s := &c.partitions[g.reader-1]
 	o := s.owners[0]
 	c.r.g3.As("no-owner").FailWith(o.seq, c.at, &checks.Subject{Partition: c.part(g.missing).name}, []checks.Evidence{c.event(o.seq)},
-		"group %d has no owner for %s, but the group has not changed since %v and client %d owns %s",
-		g.id, c.part(g.missing).name, g.changed, o.client, c.part(s.part).name)
+		"%v has no owner for %s, but the group has not changed since %v and %v owns %s",
+		checks.Group(g.id), c.part(g.missing).name, g.changed, checks.Client(o.client), c.part(s.part).name)
 	g.reader = 0
 }
 

@@ -42,11 +42,11 @@ func (c *checker) onProcessed(e *history.Event) {
 		s.noRepeats = false
 	} else if e.Offset < x.done {
 		c.r.g7.As("repeated-in-session").FailWith(e.Seq, e.At, c.objects(s, e.Offset), []checks.Evidence{c.event(x.since), c.event(e.Seq)},
-			"client %d processed the record in %s at offset %d in session %d, but it had already processed all records below offset %d and had not reset its position",
-			e.Client, c.part(s.part).name, e.Offset, e.Session, x.done)
+			"%v processed the record in %s at offset %d in session %d, but it had already processed all records below offset %d and had not reset its position",
+			checks.Client(e.Client), c.part(s.part).name, e.Offset, e.Session, x.done)
 	} else if e.Offset >= x.next {
 		c.r.g7.As("not-delivered").FailWith(e.Seq, e.At, c.objects(s, e.Offset), []checks.Evidence{c.event(x.since), c.event(e.Seq)},
-			"client %d processed the record in %s at offset %d, but the record had not been delivered in session %d", e.Client, c.part(s.part).name, e.Offset, e.Session)
+			"%v processed the record in %s at offset %d, but the record had not been delivered in session %d", checks.Client(e.Client), c.part(s.part).name, e.Offset, e.Session)
 	}
 	x.done = max(x.done, e.Offset+1)
 	s.any = true
@@ -78,8 +78,8 @@ func (c *checker) finishProcessing(s *groupPartition) {
 	if s.again >= 0 && s.noRepeats && !c.faulty {
 		e := c.h.At(s.again)
 		c.r.g7.As("twice").FailWith(e.Seq, e.At, c.objects(s, e.Offset), []checks.Evidence{c.event(s.done[e.Offset] - 1), c.event(e.Seq)},
-			"group %d processed the record in %s at offset %d twice, but there was no fault, and each owner had committed its offsets before it revoked the partition",
-			s.group, p.name, e.Offset)
+			"%v processed the record in %s at offset %d twice, but there was no fault, and each owner had committed its offsets before it revoked the partition",
+			checks.Group(s.group), p.name, e.Offset)
 	}
 	log := &p.logs[0]
 	if s.committed && p.logs[1].done {
@@ -102,8 +102,8 @@ func (c *checker) finishProcessing(s *groupPartition) {
 			}
 			e := c.h.At(done.inv)
 			c.r.g7.As("skipped").FailWith(e.Seq, e.At, c.objects(s, o), []checks.Evidence{c.event(e.Seq), c.event(c.done(s, o))},
-				"client %d committed offset %d of %s for group %d, but no member had processed %s at offset %d",
-				e.Client, done.offset, p.name, s.group, log.log[o].Name(), o)
+				"%v committed offset %d of %s for %v, but no member had processed %v at offset %d",
+				checks.Client(e.Client), done.offset, p.name, checks.Group(s.group), log.log[o], o)
 			break
 		}
 		from = max(from, done.offset)

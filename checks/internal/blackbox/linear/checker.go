@@ -90,8 +90,8 @@ func (m *Partitions) scan(p *part, rule *checks.Rule) {
 	lateAppend, lateList := int64(-1), int64(-1)
 	fail := func(comp, inv, pos int64) {
 		rule.As("order").FailWith(comp, m.events.At(comp).At, m.object(p, pos), []checks.Evidence{m.event(comp), m.event(inv)},
-			"an operation at offset %d of %s completed (event %d) before an operation at a lower offset was invoked (event %d)",
-			pos, m.a.Name(p.key), comp, inv)
+			"an operation at offset %d of %s completed%v before an operation at a lower offset was invoked%v",
+			pos, m.a.Name(p.key), checks.Citation(comp), checks.Citation(inv))
 	}
 	for o, x := range m.positions.All() {
 		l, a := &x.lists, &x.appends

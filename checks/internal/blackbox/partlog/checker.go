@@ -353,7 +353,7 @@ func (c *checker) find(id history.RecordID) int32 { return c.byID.Get(id.Instanc
 // objects returns an offset of the partition, as the subject of a violation.
 func (p *part) objects(o int64) *checks.Subject { return checks.AtOffset(p.name, o) }
 
-func (c *checker) name(op int32) string { return c.ops.At(op).id.Name() }
+func (c *checker) id(op int32) history.RecordID { return c.ops.At(op).id }
 
 // event describes one event of the history for a violation.
 func (c *checker) event(seq int64) checks.Evidence { return DescribeAt(c.h, seq) }

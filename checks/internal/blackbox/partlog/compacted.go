@@ -130,8 +130,8 @@ func (c *checker) finishSkipped(p *part) {
 			continue
 		}
 		c.r.l6.As("compacted-early").FailWith(e.Seq, e.At, p.objects(o), []checks.Evidence{c.event(c.ops.At(s.op).inv), Describe(e)},
-			"consumer session %d skipped %s in %s at offset %d, but compaction could not have removed it yet: min.compaction.lag.ms had not passed for any later record with its key",
-			e.Session, c.name(s.op), p.name, o)
+			"%v skipped %v in %s at offset %d, but compaction could not have removed it yet: min.compaction.lag.ms had not passed for any later record with its key",
+			checks.Session(e.Session), c.id(s.op), p.name, o)
 	}
 }
 

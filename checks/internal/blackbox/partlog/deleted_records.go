@@ -1,8 +1,6 @@
 package partlog
 
 import (
-	"fmt"
-
 	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/internal/blackbox/removal"
@@ -134,7 +132,7 @@ func (c *checker) countRestored(p *part, r checks.Range, cause int) {
 		t := &c.tally[cause]
 		t.count += n
 		if t.example == "" {
-			t.example = fmt.Sprintf("%s at offset %d", p.name, r.From)
+			t.example = p.at(r.From)
 		}
 	}
 }
@@ -167,8 +165,8 @@ func (c *checker) startsTooLate(p *part, e *history.Event, start int64) bool {
 func (c *checker) checkReset(p *part, e *history.Event, was int64) {
 	if o, found := c.firstRequired(p, was, was+1, e); found {
 		c.r.l6.As("out-of-range").FailWith(e.Seq, e.At, p.objects(o), []checks.Evidence{Describe(e)},
-			"consumer session %d got an out-of-range error for %s at offset %d, but neither retention nor DeleteRecords permits the deletion of that record",
-			e.Session, p.name, was)
+			"%v got an out-of-range error for %s at offset %d, but neither retention nor DeleteRecords permits the deletion of that record",
+			checks.Session(e.Session), p.name, was)
 	} else if e.Offset > was {
 		p.skip(was, e)
 	}

@@ -62,8 +62,8 @@ func (c *checker) checkRecord(p *part, e *history.Event) int32 {
 	}
 	pos := c.find(e.Record)
 	if pos == 0 {
-		c.r.l9.As("never-sent").FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{Describe(e)}, "%s was read from %s at offset %d, but no client had sent it",
-			e.Record.Name(), p.name, e.Offset)
+		c.r.l9.As("never-sent").FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{Describe(e)}, "%v was read from %s at offset %d, but no client had sent it",
+			e.Record, p.name, e.Offset)
 		return 0
 	}
 	o := c.ops.At(pos)
@@ -71,8 +71,8 @@ func (c *checker) checkRecord(p *part, e *history.Event) int32 {
 		return 0 // an earlier attempt is in the deleted topic, which an outdated broker still serves
 	}
 	if &c.parts[o.part] != p {
-		c.r.l9.As("wrong-partition").FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{c.event(o.inv), Describe(e)}, "%s was sent to %s, but read from %s",
-			o.id.Name(), c.parts[o.part].name, p.name)
+		c.r.l9.As("wrong-partition").FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{c.event(o.inv), Describe(e)}, "%v was sent to %s, but read from %s",
+			o.id, c.parts[o.part].name, p.name)
 		return 0
 	}
 	c.intact(p, e, o)
@@ -89,7 +89,7 @@ func (c *checker) checkRecord(p *part, e *history.Event) int32 {
 // FailCorrupt reports a read of a corrupt record as a violation of L9.
 func FailCorrupt(l9 *checks.Rule, partition string, e *history.Event) {
 	l9.As("corrupt").FailWith(e.Seq, e.At, checks.AtOffset(partition, e.Offset), []checks.Evidence{Describe(e)},
-		"the record read from %s at offset %d is corrupt: %s", partition, e.Offset, e.Bad)
+		"the record read from %s at offset %d is corrupt: %s", partition, e.Offset, checks.Words(e.Bad))
 }
 
 // sentToDeletedTopic reports whether the record was sent to a deleted topic of the same name. Java's producer
@@ -114,8 +114,8 @@ func (c *checker) sentToDeletedTopic(p *part, e *history.Event) bool {
 func (c *checker) intact(p *part, e *history.Event, o *op) {
 	rule := c.r.l9.As("key-or-headers")
 	fail := func(format string, args ...any) {
-		args = append([]any{o.id.Name(), p.name, e.Offset}, args...)
-		rule.FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{c.event(o.inv), Describe(e)}, "%s in %s at offset %d "+format, args...)
+		args = append([]any{o.id, p.name, e.Offset}, args...)
+		rule.FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{c.event(o.inv), Describe(e)}, "%v in %s at offset %d "+format, args...)
 	}
 	if e.Label != o.label {
 		fail("has another key or other headers than when it was sent")
@@ -162,15 +162,15 @@ func (c *checker) advance(p *part, e *history.Event) {
 	if s.next >= 0 {
 		if e.Offset < s.next {
 			c.r.l6.As("repeated").FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{Describe(e)},
-				"consumer session %d got a record from %s at offset %d, but its position was already %d", e.Session, p.name, e.Offset, s.next)
+				"%v got a record from %s at offset %d, but its position was already %d", checks.Session(e.Session), p.name, e.Offset, s.next)
 		} else if e.Offset > s.next {
 			p.skip(s.next, e)
 		}
 	}
 	if e.LeaderEpoch >= 0 && e.LeaderEpoch < s.epoch && s.next >= 0 && e.Offset >= s.next && len(p.ends) == 0 {
 		c.design.risingEpochs.FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{Describe(e)},
-			"leader epoch %d of the record in %s at offset %d is lower than leader epoch %d, which consumer session %d got at a lower offset",
-			e.LeaderEpoch, p.name, e.Offset, s.epoch, e.Session)
+			"leader epoch %d of the record in %s at offset %d is lower than leader epoch %d, which %v got at a lower offset",
+			e.LeaderEpoch, p.name, e.Offset, s.epoch, checks.Session(e.Session))
 	}
 	s.next = e.Offset + 1
 	s.epoch = e.LeaderEpoch
@@ -226,8 +226,8 @@ func (c *checker) onPositioned(e *history.Event) {
 		c.checkReset(p, e, was)
 	case e.Offset < was:
 		c.r.l6.As("moved-back").FailWith(e.Seq, e.At, p.objects(was), []checks.Evidence{Describe(e)},
-			"consumer session %d moved back in %s from offset %d to %d after %s, but no loss of records is allowed there",
-			e.Session, p.name, was, e.Offset, resetName(e.Why))
+			"%v moved back in %s from offset %d to %d after %s, but no loss of records is allowed there",
+			checks.Session(e.Session), p.name, was, e.Offset, checks.Words(resetName(e.Why)))
 	default:
 		p.skip(was, e)
 	}

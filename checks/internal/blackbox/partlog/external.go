@@ -1,8 +1,6 @@
 package partlog
 
 import (
-	"fmt"
-
 	"trial/checks"
 	"trial/checks/history"
 )
@@ -116,9 +114,9 @@ func (c *external) fail(rule *checks.Rule, e *history.Event, format string, args
 func (c *external) name(e *history.Event) string { return c.a.Name(placeOf(e).Part) }
 
 // how says how a client learned of a record.
-func how(e *history.Event) string {
+func how(e *history.Event) *checks.Sentence {
 	if e.Kind == history.SendDone {
-		return fmt.Sprintf("acknowledged with acks=all to an external client at %v", e.At)
+		return checks.Say("acknowledged with acks=all to an external client at %v", e.At)
 	}
-	return fmt.Sprintf("delivered to an external client at %v with leader epoch %d", e.At, e.LeaderEpoch)
+	return checks.Say("delivered to an external client at %v with leader epoch %d", e.At, e.LeaderEpoch)
 }

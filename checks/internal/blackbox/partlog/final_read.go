@@ -22,15 +22,15 @@ func (c *checker) onDumped(e *history.Event) {
 	if pos == 0 {
 		c.r.c5.Evaluated++
 		if e.Bad == "" && c.find(e.Record) == 0 {
-			c.r.c5.As("never-sent").Fail(e.Seq, e.At, p.objects(e.Offset), "the final log of %s has %s at offset %d, but no client sent it",
-				p.name, e.Record.Name(), e.Offset)
+			c.r.c5.As("never-sent").Fail(e.Seq, e.At, p.objects(e.Offset), "the final log of %s has %v at offset %d, but no client sent it",
+				p.name, e.Record, e.Offset)
 		}
 		return
 	}
 	c.r.c5.Evaluated++
 	if c.ops.At(pos).class == failed {
-		c.r.c5.As("rejected").Fail(e.Seq, e.At, p.objects(e.Offset), "the final log of %s has %s at offset %d, but the record was rejected",
-			p.name, e.Record.Name(), e.Offset)
+		c.r.c5.As("rejected").Fail(e.Seq, e.At, p.objects(e.Offset), "the final log of %s has %v at offset %d, but the record was rejected",
+			p.name, e.Record, e.Offset)
 	}
 	p.detectEnd(e, pos)
 	c.endEras(p, e)
@@ -67,7 +67,7 @@ func (c *checker) onDumpEnd(e *history.Event) {
 	} else if e.Bad != "" {
 		c.r.l9.Evaluated++
 		if !p.stuck() {
-			c.r.l9.As("final-read-corrupt").Fail(e.Seq, e.At, &checks.Subject{Partition: p.name}, "the final read of %s stopped at a corrupt record, but a replica has an intact copy: %s", p.name, e.Bad)
+			c.r.l9.As("final-read-corrupt").Fail(e.Seq, e.At, &checks.Subject{Partition: p.name}, "the final read of %s stopped at a corrupt record, but a replica has an intact copy: %s", p.name, checks.Words(e.Bad))
 		}
 	}
 	p.cur.Reset()
@@ -153,22 +153,22 @@ func (c *checker) lostAcksAll(p *part, pos int32) {
 	events := []checks.Evidence{c.event(o.inv), Describe(done), c.inFinalLog(p, o.acked)}
 	if done.Offset == WrongOffset {
 		c.r.l3.As("missing").FailWith(done.Seq, done.At, &checks.Subject{Partition: p.name}, events[:2],
-			"%s was acknowledged with acks=all in %s, but it is not in the final log at any offset", o.id.Name(), p.name)
+			"%v was acknowledged with acks=all in %s, but it is not in the final log at any offset", o.id, p.name)
 		return
 	}
 	if o.acked < 0 && c.a.Described { // only Kafka means a duplicate by that
 		c.r.l3.As("missing-without-offset").FailWith(done.Seq, done.At, &checks.Subject{Partition: p.name}, events,
-			"%s was acknowledged with acks=all in %s without an offset, and it is not in the final log", o.id.Name(), p.name)
+			"%v was acknowledged with acks=all in %s without an offset, and it is not in the final log", o.id, p.name)
 		return
 	}
 	if o.acked < 0 {
 		c.r.l3.FailWith(done.Seq, done.At, &checks.Subject{Partition: p.name}, events,
-			"%s was acknowledged with acks=all as a duplicate in %s, but it is not in the final log", o.id.Name(), p.name)
+			"%v was acknowledged with acks=all as a duplicate in %s, but it is not in the final log", o.id, p.name)
 		return
 	}
 	c.r.l3.As("missing").FailWith(done.Seq, done.At, p.objects(o.acked), events,
-		"%s was acknowledged with acks=all in %s at offset %d, but there the final log has %s",
-		o.id.Name(), p.name, o.acked, c.content(p, o.acked))
+		"%v was acknowledged with acks=all in %s at offset %d, but there the final log has %s",
+		o.id, p.name, o.acked, c.content(p, o.acked))
 }
 
 // lostAcks1 handles a missing acks=1 record. It may be missing after a leader change or a crash. A record
@@ -182,8 +182,8 @@ func (c *checker) lostAcks1(p *part, pos int32) {
 	}
 	done := c.h.At(o.comp)
 	c.r.l10.As("missing").FailWith(done.Seq, done.At, p.objects(o.acked), []checks.Evidence{c.event(o.inv), Describe(done), c.inFinalLog(p, o.acked)},
-		"%s was acknowledged with acks=1 in %s at offset %d, but there the final log has %s, and no leader change or crash explains the loss",
-		o.id.Name(), p.name, o.acked, c.content(p, o.acked))
+		"%v was acknowledged with acks=1 in %s at offset %d, but there the final log has %s, and no leader change or crash explains the loss",
+		o.id, p.name, o.acked, c.content(p, o.acked))
 }
 
 // disturbed reports whether the partition changed its leader, or a broker crashed or was stopped, after
@@ -225,8 +225,8 @@ func (c *checker) lostAcks0(p *part, pos int32) {
 	}
 	done := c.h.At(o.comp)
 	c.design.acksZero.FailWith(done.Seq, done.At, &checks.Subject{Partition: p.name}, []checks.Evidence{c.event(o.inv), Describe(done)},
-		"%s was sent with acks=0 to %s, but it is not in the final log, although there was no fault and no leader change",
-		o.id.Name(), p.name)
+		"%v was sent with acks=0 to %s, but it is not in the final log, although there was no fault and no leader change",
+		o.id, p.name)
 }
 
 // orderOfUnknown checks L4 for records that were found although no acknowledgement contained their
@@ -238,8 +238,8 @@ func (c *checker) orderOfUnknown(p *part, o *op) {
 	c.r.l4.Evaluated++
 	if floor := p.clamp(o.floor, c.h.Len()); o.first <= floor {
 		c.r.l4.As("below-committed").FailWith(c.seq, c.ev.At, p.objects(o.first), []checks.Evidence{c.event(o.inv), c.firstObservation(p, o.first, 0)},
-			"%s is in %s at offset %d, but offset %d had been committed before it was sent",
-			o.id.Name(), p.name, o.first, floor)
+			"%v is in %s at offset %d, but offset %d had been committed before it was sent",
+			o.id, p.name, o.first, floor)
 	}
 }
 
@@ -259,7 +259,7 @@ func (c *checker) finishDelivered(p *part) {
 		}
 		seen := c.h.At(int64(delivered) - 1)
 		c.r.l7.As("missing").FailWith(seen.Seq, seen.At, p.objects(o), []checks.Evidence{c.event(c.ops.At(pos).inv), Describe(seen), c.inFinalLog(p, o)},
-			"%s was delivered from %s at offset %d, but there the final log has %s", c.name(pos), p.name, o, c.content(p, o))
+			"%v was delivered from %s at offset %d, but there the final log has %s", c.id(pos), p.name, o, c.content(p, o))
 	}
 	for o, s := range p.slots.All() {
 		if s.op != 0 && s.delivered > 0 {
@@ -300,16 +300,16 @@ func (c *checker) finishGaps(p *part) {
 		}
 		if o, found := c.firstRequired(p, g.from, to, e); found {
 			c.r.l6.As("skipped-deleted").FailWith(e.Seq, e.At, p.objects(o), []checks.Evidence{Describe(e)},
-				"consumer session %d moved in %s from offset %d to %d and skipped the record at offset %d, but neither retention nor DeleteRecords permits its deletion",
-				g.session, p.name, g.from, g.to, o)
+				"%v moved in %s from offset %d to %d and skipped the record at offset %d, but neither retention nor DeleteRecords permits its deletion",
+				checks.Session(g.session), p.name, g.from, g.to, o)
 		} else if skipped := vis.Get(min(g.to, n)) - vis.Get(min(g.from, n)); skipped > 0 && !begins {
 			o := g.from
 			for p.dump.At(o).op == 0 {
 				o++
 			}
 			c.r.l6.As("skipped").FailWith(e.Seq, e.At, p.objects(o), []checks.Evidence{Describe(e)},
-				"consumer session %d moved in %s from offset %d to %d and skipped %d records; the first one is %s at offset %d",
-				g.session, p.name, g.from, g.to, skipped, c.name(p.dump.At(o).op), o)
+				"%v moved in %s from offset %d to %d and skipped %d records; the first one is %v at offset %d",
+				checks.Session(g.session), p.name, g.from, g.to, skipped, c.id(p.dump.At(o).op), o)
 		}
 	}
 }
@@ -400,8 +400,8 @@ func (c *checker) finishOrder(p *part) {
 		}
 		e := c.h.At(s.comp)
 		c.r.l4.As("producer-order").FailWith(e.Seq, e.At, p.objects(o), []checks.Evidence{c.event(s.inv), c.event(first.inv), c.event(first.comp), Describe(e)},
-			"%s was sent before %s, but is after it in %s (offsets %d and %d), although the producer %s",
-			s.id.Name(), first.id.Name(), p.name, o, first.acked, whyOrdered(s))
+			"%v was sent before %v, but is after it in %s (offsets %d and %d), although the producer %s",
+			s.id, first.id, p.name, o, first.acked, checks.Words(whyOrdered(s)))
 	}
 	c.r.l4.Evaluated++
 }
@@ -434,14 +434,14 @@ func whyOrdered(o *op) string {
 }
 
 // content describes the record at an offset of the final log.
-func (c *checker) content(p *part, o int64) string {
+func (c *checker) content(p *part, o int64) *checks.Sentence {
 	if o < 0 || o >= p.dumpEnd {
-		return fmt.Sprintf("no record (the log ends at offset %d)", p.dumpEnd)
+		return checks.Say("no record (the log ends at offset %d)", p.dumpEnd)
 	}
 	if o >= p.dump.Len() || p.dump.At(o).op == 0 {
-		return "no record"
+		return checks.Say("no record")
 	}
-	return fmt.Sprintf("%s of leader epoch %d", c.name(p.dump.At(o).op), p.dump.At(o).epoch)
+	return checks.Say("%v of leader epoch %d", c.id(p.dump.At(o).op), p.dump.At(o).epoch)
 }
 
 func (c *checker) inFinalLog(p *part, o int64) checks.Evidence {
@@ -456,7 +456,7 @@ func (c *checker) finishTallies() {
 			cause = "these records had been deleted, and a new leader has uncommitted records at their offsets"
 		}
 		c.res.Allowed = append(c.res.Allowed, checks.Allowed{
-			Case: t.name, What: "lost", Count: t.count, First: t.record, Sentence: cause + "; first: " + t.example,
+			Case: t.name, What: "lost", Count: t.count, Explanation: checks.Explained(cause, t.record, t.example),
 		})
 	}
 	for k := range c.tally {
@@ -465,8 +465,7 @@ func (c *checker) finishTallies() {
 			continue
 		}
 		a := tallies[k]
-		a.Count, a.First = t.count, t.record
-		a.Sentence += "; first: " + t.example
+		a.Count, a.Explanation = t.count, checks.Explained(a.Sentence, t.record, t.example)
 		c.res.Allowed = append(c.res.Allowed, a)
 	}
 }

@@ -50,7 +50,7 @@ func (c *checker) endsEarly(p *part, e *history.Event, latest, offset int64, eve
 	excused := c.marks.Excuse("L8", 0, p.key, marks.All)
 	if !excused {
 		c.r.l8.As("ends-early").FailWith(e.Seq, e.At, p.objects(offset), events,
-			"ListOffsets returned the latest offset %d for %s, but the log already had %s at offset %d; the latest offset must be above the last record",
-			latest, p.name, c.name(p.dump.At(offset).op), offset)
+			"ListOffsets returned the latest offset %d for %s, but the log already had %v at offset %d; the latest offset must be above the last record",
+			latest, p.name, c.id(p.dump.At(offset).op), offset)
 	}
 }

@@ -212,7 +212,7 @@ func (c *checker) notDecreasing(p *part, e *history.Event, q *query, before []ep
 	if floor, by := p.upTo(before, q.epoch); q.value < floor {
 		c.design.offsets.FailWith(e.Seq, e.At, p.objects(q.value), []checks.Evidence{c.event(q.seq), Describe(e)},
 			"the %s of %s decreased: a query returned %d in leader epoch %d, but an earlier one had returned %d%s in leader epoch %d",
-			what, p.name, q.value, q.epoch, floor, to, by)
+			checks.Words(what), p.name, q.value, q.epoch, floor, checks.Words(to), by)
 	}
 }
 
@@ -255,8 +255,8 @@ func (c *checker) secondAck(e *history.Event, o *op) {
 	c.r.l4.Evaluated++
 	if o.acked <= o.floor1 {
 		c.r.l4.As("below-acked").FailWith(e.Seq, e.At, p.objects(o.acked), []checks.Evidence{c.event(o.inv), Describe(e), c.firstObservation(p, o.floor1, 0)},
-			"%s is in %s at offset %d, but offset %d had been acknowledged before it was sent, and is in the final log, too",
-			o.id.Name(), p.name, o.acked, o.floor1)
+			"%v is in %s at offset %d, but offset %d had been acknowledged before it was sent, and is in the final log, too",
+			o.id, p.name, o.acked, o.floor1)
 	}
 	if o.acks == -1 {
 		// The response to an idempotent retry may be from a later leader than the one that appended the
@@ -332,7 +332,7 @@ func (c *checker) queryEvents(q *query) []checks.Evidence {
 // tally counts the outcomes of one loss case, with one example.
 type tally struct {
 	count   int64
-	example string
+	example string           // its place
 	record  history.RecordID // of the example; 0 if it is none
 }
 
@@ -356,14 +356,12 @@ func (c *checker) add(kind int, p *part, offset int64, o *op) {
 	t := &c.tally[kind]
 	t.count++
 	if t.example == "" {
-		t.example, t.record = p.recordAt(o, offset), o.id
+		t.example, t.record = p.at(offset), o.id
 	}
 }
 
-// recordAt names a record with its place in the log.
-func (p *part) recordAt(o *op, offset int64) string {
-	return fmt.Sprintf("%s in %s at offset %d", o.id.Name(), p.name, offset)
-}
+// at names a place in the log.
+func (p *part) at(offset int64) string { return fmt.Sprintf("%s at offset %d", p.name, offset) }
 
 // eraTally counts the acknowledged records that an era end removed, by loss case.
 type eraTally struct {
@@ -378,7 +376,7 @@ func (c *checker) addEra(name string, p *part, o *op) {
 			return
 		}
 	}
-	c.eras = append(c.eras, eraTally{name, tally{1, p.recordAt(o, o.acked), o.id}})
+	c.eras = append(c.eras, eraTally{name, tally{1, p.at(o.acked), o.id}})
 }
 
 var tallies = [numTally]checks.Allowed{

@@ -1,8 +1,6 @@
 package partlog
 
 import (
-	"fmt"
-
 	"trial/checks"
 	"trial/checks/history"
 )
@@ -48,7 +46,7 @@ func (c *checker) checkWanted(p *part, e *history.Event) {
 	}
 	if since != 0 {
 		c.r.l6.As("after-seek-or-pause").FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{c.event(since - 1), Describe(e)},
-			"consumer session %d got a record from %s at offset %d, but %s", e.Session, p.name, e.Offset, why)
+			"%v got a record from %s at offset %d, but %s", checks.Session(e.Session), p.name, e.Offset, checks.Words(why))
 	}
 }
 
@@ -74,17 +72,17 @@ func (c *checker) endSeek(p *part, e *history.Event) {
 	startsAtZero := !p.mayDelete() && len(p.ends) == 0 && !c.a.Described
 	if wrong || seek.Query == -2 && e.Offset > 0 && startsAtZero {
 		c.r.l6.As("wrong-seek").FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{Describe(&seek), Describe(e)},
-			"consumer session %d continues in %s at offset %d, but its latest seek was to %s", e.Session, p.name, e.Offset, sought(&seek))
+			"%v continues in %s at offset %d, but its latest seek was to %s", checks.Session(e.Session), p.name, e.Offset, sought(&seek))
 	}
 }
 
 // sought names the target of a seek.
-func sought(e *history.Event) string {
+func sought(e *history.Event) *checks.Sentence {
 	switch e.Query {
 	case -1:
-		return "the end"
+		return checks.Say("the end")
 	case -2:
-		return "the beginning"
+		return checks.Say("the beginning")
 	}
-	return fmt.Sprintf("offset %d", e.Offset)
+	return checks.Say("offset %d", e.Offset)
 }

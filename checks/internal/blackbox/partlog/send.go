@@ -69,8 +69,8 @@ func (c *checker) onAck(e *history.Event, o *op) {
 	}
 	p := &c.parts[o.part]
 	if e.Offset >= c.limit {
-		c.r.l9.As("impossible-offset").Fail(e.Seq, e.At, p.objects(e.Offset), "%s was acknowledged with offset %d of %s, but clients have not sent that many records",
-			o.id.Name(), e.Offset, p.name)
+		c.r.l9.As("impossible-offset").Fail(e.Seq, e.At, p.objects(e.Offset), "%v was acknowledged with offset %d of %s, but clients have not sent that many records",
+			o.id, e.Offset, p.name)
 		return
 	}
 	o.acked, o.epoch = e.Offset, e.LeaderEpoch
@@ -90,8 +90,8 @@ func (c *checker) onAck(e *history.Event, o *op) {
 	c.r.l4.Evaluated++
 	if floor := p.clamp(o.floor, e.Seq); e.Offset <= floor {
 		c.r.l4.As("acked-below-committed").FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{c.event(o.inv), Describe(e)},
-			"%s was acknowledged in %s at offset %d, but offset %d had been committed before it was sent",
-			o.id.Name(), p.name, e.Offset, floor)
+			"%v was acknowledged in %s at offset %d, but offset %d had been committed before it was sent",
+			o.id, p.name, e.Offset, floor)
 	}
 	c.observe(p, e.Offset, pos, -1, 0)
 	p.maxAcked = max(p.maxAcked, e.Offset)
@@ -130,15 +130,15 @@ func (c *checker) observe(p *part, offset int64, pos, epoch int32, delivered int
 		*s = slot{op: pos, epoch: epoch, delivered: delivered}
 	case s.op != pos:
 		c.r.l1.As("two-records").FailWith(c.seq, c.ev.At, p.objects(offset), []checks.Evidence{c.firstObservation(p, offset, s.op), Describe(c.ev)},
-			"offset %d of %s has two different records: %s and %s", offset, p.name, c.name(s.op), o.id.Name())
+			"offset %d of %s has two different records: %v and %v", offset, p.name, c.id(s.op), o.id)
 		if s.delivered > 0 {
 			p.mustExist = append(p.mustExist, mustExist{offset, s.op, s.delivered})
 		}
 		*s = slot{op: pos, epoch: epoch, delivered: delivered}
 	case epoch >= 0 && s.epoch >= 0 && s.epoch != epoch:
 		c.design.oneEpoch.FailWith(c.seq, c.ev.At, p.objects(offset), []checks.Evidence{Describe(c.ev)},
-			"%s in %s at offset %d was read with leader epoch %d and with leader epoch %d",
-			o.id.Name(), p.name, offset, s.epoch, epoch)
+			"%v in %s at offset %d was read with leader epoch %d and with leader epoch %d",
+			o.id, p.name, offset, s.epoch, epoch)
 	default:
 		if epoch >= 0 {
 			s.epoch = epoch
@@ -172,11 +172,11 @@ func (c *checker) count(p *part, pos int32, offset int64) {
 	switch {
 	case o.idem && !((p.stateLost(o) || c.copyDeleted(p, o) || o.renumbered || o.disputed && c.mayRejectRetry(p, o, offset)) && o.copies <= attempts):
 		c.r.l2.As("idempotent").FailWith(c.seq, c.ev.At, p.objects(offset), []checks.Evidence{c.event(o.inv), c.firstObservation(p, o.first, 0), Describe(c.ev)},
-			"%s of an idempotent producer is in %s twice, at offsets %d and %d", o.id.Name(), p.name, o.first, offset)
+			"%v of an idempotent producer is in %s twice, at offsets %d and %d", o.id, p.name, o.first, offset)
 	case o.copies > attempts:
 		c.r.l2.As("more-than-sent").FailWith(c.seq, c.ev.At, p.objects(offset), []checks.Evidence{c.event(o.inv), Describe(c.ev)},
-			"%s is in %s %d times, for example at offsets %d and %d, but the producer sent it only %d times",
-			o.id.Name(), p.name, o.copies, o.first, offset, attempts)
+			"%v is in %s %d times, for example at offsets %d and %d, but the producer sent it only %d times",
+			o.id, p.name, o.copies, o.first, offset, attempts)
 	case o.idem && !p.stateLost(o) && !c.copyDeleted(p, o):
 		c.add(tallyRenumbered, p, offset, o)
 	default:
@@ -274,7 +274,7 @@ func (c *checker) firstObservation(p *part, offset int64, pos int32) checks.Evid
 func (c *checker) failedRead(o *op, seq int64) {
 	p := &c.parts[o.part]
 	c.r.l5.As("rejected").FailWith(seq, c.h.At(seq).At, p.objects(o.first), []checks.Evidence{c.event(o.inv), c.event(o.comp), c.firstObservation(p, o.first, 0)},
-		"%s was rejected, but it was read from %s at offset %d", o.id.Name(), p.name, o.first)
+		"%v was rejected, but it was read from %s at offset %d", o.id, p.name, o.first)
 }
 
 func (p *part) slot(offset int64) *slot {

@@ -32,7 +32,7 @@ func (c *checker) checkNumber(o *op, e *history.Event) {
 	c.r.l3.Evaluated++
 	if ahead := (e.Offset - last.number) & math.MaxInt32; ahead == 0 || ahead > math.MaxInt32/2 {
 		c.r.l3.As("reused-sequence").FailWith(e.Seq, e.At, &checks.Subject{Partition: p.name}, []checks.Evidence{c.event(last.seq), Describe(e)},
-			"%s for %s has the sequence number %d in producer epoch %d, but its producer had already used the numbers up to %d, so a broker may drop it as a duplicate",
-			o.id.Name(), p.name, int32(e.Offset), e.Offset>>32, int32(last.number))
+			"%v for %s has the sequence number %d in producer epoch %d, but its producer had already used the numbers up to %d, so a broker may drop it as a duplicate",
+			o.id, p.name, int32(e.Offset), e.Offset>>32, int32(last.number))
 	}
 }

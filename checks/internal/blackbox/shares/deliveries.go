@@ -74,7 +74,7 @@ func (p *partition) checkDeliveries(r *record) {
 		p.again.Evaluated++
 		if i := slices.IndexFunc(r.acquired, func(e *event) bool { return ack.Done < e.At && p.knows(e, ack, r) }); i >= 0 {
 			e := r.acquired[i]
-			p.fail(p.again, e.Done, e.Broker, r.offset, []*event{ack, e}, "n%d has delivered %s@%d again, after n%d had confirmed its %v", e.Broker, p.name, r.offset, ack.Broker, ack.Ack)
+			p.fail(p.again, e.Done, e.Broker, r.offset, []*event{ack, e}, "n%d has delivered %s@%d again, after n%d had confirmed its %v", e.Broker, p.name, r.offset, ack.Broker, checks.Words(ack.Ack.String()))
 		}
 	}
 }
@@ -117,8 +117,8 @@ func (p *partition) checkPair(r *record, a, b *event) {
 	})
 	p.holders.Evaluated++
 	if until := p.lockedUntil(r, a, b.At); !closed && b.Done.Add(early) < until && !released(r, a, b.Done) {
-		p.fail(p.holders, b.Done, b.Broker, r.offset, []*event{a, b}, "n%d has delivered %s@%d to member %q, although member %q has its lock until at least %v",
-			b.Broker, p.name, r.offset, b.Member, a.Member, until)
+		p.fail(p.holders, b.Done, b.Broker, r.offset, []*event{a, b}, "n%d has delivered %s@%d to %v, although %v has its lock until at least %v",
+			b.Broker, p.name, r.offset, checks.Member(b.Member), checks.Member(a.Member), until)
 	}
 	if b.Deliveries < a.Deliveries || b.Deliveries == a.Deliveries && !closed { // some releases of Kafka take a count back at a close
 		p.fail(p.counts, b.Done, b.Broker, r.offset, []*event{a, b}, "n%d has delivered %s@%d with the count %d, after the count %d", b.Broker, p.name, r.offset, b.Deliveries, a.Deliveries)
@@ -157,8 +157,8 @@ func (p *partition) checkHolder(r *record, ack *event) {
 			return e.Member == ack.Member && e.Broker == ack.Broker && e.At <= ack.Done && e.Done >= other.At && e.Deliveries >= other.Deliveries
 		})
 		if !regained && p.lostFetches(ack.Broker, ack.Member, other.At, ack.Done) == 0 && !p.mayBeFinal(r, ack.load(), ack.Done, ack) {
-			p.fail(p.holders, ack.Done, ack.Broker, r.offset, []*event{other, ack}, "n%d has confirmed the %v of %s@%d by member %q, although it has delivered the record to member %q",
-				ack.Broker, ack.Ack, p.name, r.offset, ack.Member, other.Member)
+			p.fail(p.holders, ack.Done, ack.Broker, r.offset, []*event{other, ack}, "n%d has confirmed the %v of %s@%d by %v, although it has delivered the record to %v",
+				ack.Broker, checks.Words(ack.Ack.String()), p.name, r.offset, checks.Member(ack.Member), checks.Member(other.Member))
 			return
 		}
 	}
@@ -180,8 +180,8 @@ func (p *partition) checkExpired(r *record, ack *event) {
 	}
 	renewed := slices.ContainsFunc(r.acks, func(x *event) bool { return x != ack && x.Member == ack.Member && x.Done >= e.At && x.At <= ack.Done })
 	if !renewed && !p.delayed(ack.Broker, e.At, ack.At) && p.lostFetches(ack.Broker, ack.Member, e.At, ack.Done) == 0 && !p.mayBeFinal(r, ack.load(), ack.Done, ack) {
-		p.fail(p.holders, ack.Done, ack.Broker, r.offset, []*event{e, ack}, "n%d has confirmed the %v of %s@%d by member %q, whose lock had to expire at %v",
-			ack.Broker, ack.Ack, p.name, r.offset, ack.Member, e.Done.Add(e.Lock))
+		p.fail(p.holders, ack.Done, ack.Broker, r.offset, []*event{e, ack}, "n%d has confirmed the %v of %s@%d by %v, whose lock had to expire at %v",
+			ack.Broker, checks.Words(ack.Ack.String()), p.name, r.offset, checks.Member(ack.Member), e.Done.Add(e.Lock))
 	}
 }
 

@@ -2,7 +2,6 @@ package shares
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 
@@ -261,7 +260,7 @@ func (p *partition) fail(r *checks.Rule, at clock.Instant, broker int32, offset 
 	for _, e := range events {
 		lines = append(lines, e.String())
 	}
-	r.FailWith(-1, at, about, checks.Lines(lines...), "share group %q: %s", p.Group, fmt.Sprintf(format, args...))
+	r.FailWith(-1, at, about, checks.Lines(lines...), "share group %q: %s", p.Group, checks.Say(format, args...))
 }
 
 func (c *checker) complete(k checks.LogKind) bool { return c.logs[k] == checks.Complete }

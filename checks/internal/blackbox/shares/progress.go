@@ -106,5 +106,5 @@ func (p *partition) checkProgress() {
 		why = "it is not delivered again"
 	}
 	p.fail(p.progress, p.At, 0, left[0], events, "%d records of %s do not become final, although all faults have ended and members poll. The first one is at offset %d: %s",
-		len(left), p.name, left[0], why)
+		len(left), p.name, left[0], checks.Words(why))
 }

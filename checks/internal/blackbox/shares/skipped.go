@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
 )
@@ -33,7 +34,7 @@ func (p *partition) checkSkipped() {
 				}
 				if p.skipped.Evaluated++; !p.mayBeFinal(r, load, w.At, nil) {
 					p.fail(p.skipped, w.At, w.Client, r.offset, slices.Concat(r.acquired, []*event{load, w}),
-						"n%d has %s %s@%d, which no member has accepted or rejected, and which has not reached the delivery limit", w.Client, what, p.name, r.offset)
+						"n%d has %s %s@%d, which no member has accepted or rejected, and which has not reached the delivery limit", w.Client, checks.Words(what), p.name, r.offset)
 				}
 			}
 		}

@@ -2,7 +2,6 @@ package txns
 
 import (
 	"cmp"
-	"fmt"
 
 	"trial/checks"
 	"trial/checks/history"
@@ -23,7 +22,7 @@ func (c *checker) finishTxn(t *txn) {
 		c.partial(t, "committed-hidden", "transaction %d was committed, but read_committed consumers do not get %s", t.name, c.where(r))
 	case response == committed && t.undelivered != 0:
 		t.hidden = t.undelivered
-		c.partial(t, "committed-without-ack", "the commit of transaction %d succeeded, but the producer had no acknowledgement for %s", t.name, c.records.At(t.undelivered).id.Name())
+		c.partial(t, "committed-without-ack", "the commit of transaction %d succeeded, but the producer had no acknowledgement for %v", t.name, c.records.At(t.undelivered).id)
 	case response == aborted && t.shown != 0:
 		r := c.records.At(t.shown)
 		c.partial(t, "aborted-visible", "transaction %d %s, but read_committed consumers get %s", t.name, t.whyAborted(), c.where(r))
@@ -33,15 +32,15 @@ func (c *checker) finishTxn(t *txn) {
 	if t.read >= 0 && t.result() == aborted {
 		e := c.h.At(t.read)
 		c.r.t2.As("aborted").FailWith(t.read, e.At, c.parts[c.part(e)].objects(e.Offset), []checks.Evidence{c.event(t.begun), c.event(t.commit), c.event(t.read)},
-			"a read_committed consumer got %s of transaction %d, but the transaction was aborted", e.Record.Name(), t.name)
+			"a read_committed consumer got %v of transaction %d, but the transaction was aborted", e.Record, t.name)
 	}
 }
 
-func (t *txn) whyAborted() string {
+func (t *txn) whyAborted() *checks.Sentence {
 	if t.commits > 0 {
-		return "has a rejected commit request"
+		return checks.Say("has a rejected commit request")
 	}
-	return "has no commit request"
+	return checks.Say("has no commit request")
 }
 
 func (c *checker) partial(t *txn, code, format string, args ...any) {
@@ -73,8 +72,8 @@ func (r *record) offset() int64 {
 	return max(r.rc, r.acked)
 }
 
-func (c *checker) where(r *record) string {
-	return fmt.Sprintf("%s in %s at offset %d", r.id.Name(), c.parts[r.part].name, r.offset())
+func (c *checker) where(r *record) *checks.Sentence {
+	return checks.Say("%v in %s at offset %d", r.id, c.parts[r.part].name, r.offset())
 }
 
 // finishOpen checks V6: no transaction delays the last stable offset for longer than the coordinator

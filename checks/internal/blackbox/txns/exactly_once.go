@@ -175,8 +175,8 @@ func (c *checker) output(pos int32) {
 			first := c.records.At(f.outputs[at])
 			e := c.h.At(r.inv)
 			c.r.t8.As("twice").FailWith(e.Seq, e.At, c.parts[f.part].objects(at), []checks.Evidence{c.event(first.inv), c.event(r.inv), c.event(c.txns[r.txn].commit)},
-				"group %d processed %s in %s at offset %d twice: transaction %d wrote %s for it, and transaction %d wrote %s",
-				f.group, from.id.Name(), c.parts[f.part].name, at, c.txns[first.txn].name, c.where(first), c.txns[r.txn].name, c.where(r))
+				"%v processed %v in %s at offset %d twice: transaction %d wrote %s for it, and transaction %d wrote %s",
+				checks.Group(f.group), from.id, c.parts[f.part].name, at, c.txns[first.txn].name, c.where(first), c.txns[r.txn].name, c.where(r))
 			return
 		}
 		f.outputs = put(f.outputs, at, pos)
@@ -215,10 +215,10 @@ func (c *checker) finishInputRanges(f *groupInput, feed int32) {
 		switch {
 		case s.hi >= s.offset && !c.excused("T8", f, s.offset):
 			c.r.t8.As("offset-too-low").FailWith(e.Seq, e.At, c.parts[f.part].objects(s.hi), []checks.Evidence{c.event(t.commit)},
-				"transaction %d of group %d processed the record in %s at offset %d, but committed only offset %d", t.name, f.group, c.parts[f.part].name, s.hi, s.offset)
+				"transaction %d of %v processed the record in %s at offset %d, but committed only offset %d", t.name, checks.Group(f.group), c.parts[f.part].name, s.hi, s.offset)
 		case s.lo >= 0 && s.lo < lastCommitted && !c.excused("T8", f, s.lo):
 			c.r.t8.As("below-committed").FailWith(e.Seq, e.At, c.parts[f.part].objects(s.lo), []checks.Evidence{c.event(t.commit)},
-				"transaction %d of group %d processed the record in %s at offset %d, but an earlier transaction had already committed offset %d", t.name, f.group, c.parts[f.part].name, s.lo, lastCommitted)
+				"transaction %d of %v processed the record in %s at offset %d, but an earlier transaction had already committed offset %d", t.name, checks.Group(f.group), c.parts[f.part].name, s.lo, lastCommitted)
 		}
 		lastCommitted = max(lastCommitted, s.offset)
 	}
@@ -250,10 +250,10 @@ func (c *checker) finishInput(f *groupInput, open []int64, complete bool) {
 	c.r.t1.Evaluated++
 	if f.final < last && !c.excused("T1", f, last) {
 		c.r.t1.As("offsets-lost").FailWith(e.Seq, e.At, p.objects(f.final), []checks.Evidence{c.event(c.txns[by].commit), c.event(f.seq)},
-			"transaction %d was committed with offset %d of %s for group %d, but the committed offset of the group is %d", c.txns[by].name, last, p.name, f.group, f.final)
+			"transaction %d was committed with offset %d of %s for %v, but the committed offset of the group is %d", c.txns[by].name, last, p.name, checks.Group(f.group), f.final)
 	} else if f.final > last && !slices.Contains(open, f.final) && !c.excused("T1", f, f.final) {
 		c.r.t1.As("offsets-uncommitted").FailWith(e.Seq, e.At, p.objects(f.final), []checks.Evidence{c.event(f.seq)},
-			"group %d has committed offset %d of %s, but no committed transaction contains it; the last one contains offset %d", f.group, f.final, p.name, last)
+			"%v has committed offset %d of %s, but no committed transaction contains it; the last one contains offset %d", checks.Group(f.group), f.final, p.name, last)
 	}
 	visible := p.rc.log
 	if !p.rc.done {
@@ -266,8 +266,8 @@ func (c *checker) finishInput(f *groupInput, open []int64, complete bool) {
 		c.r.t8.Evaluated++
 		r := c.records.At(pos)
 		c.r.t8.As("output-without-offset").FailWith(e.Seq, e.At, p.objects(int64(at)), []checks.Evidence{c.event(r.inv), c.event(c.txns[r.txn].commit), c.event(f.seq)},
-			"transaction %d wrote %s for the record in %s at offset %d, but the committed offset of group %d is only %d, so the record will be processed again",
-			c.txns[r.txn].name, c.where(r), p.name, at, f.group, f.final)
+			"transaction %d wrote %s for the record in %s at offset %d, but the committed offset of %v is only %d, so the record will be processed again",
+			c.txns[r.txn].name, c.where(r), p.name, at, checks.Group(f.group), f.final)
 	}
 	if !complete || f.start < 0 || f.unlinked {
 		return
@@ -279,7 +279,7 @@ func (c *checker) finishInput(f *groupInput, open []int64, complete bool) {
 		c.evaluate(f, at)
 		if (at >= int64(len(f.outputs)) || f.outputs[at] == 0) && !f.wasSkipped(at) && !c.excused("T8", f, at) {
 			c.r.t8.As("offset-without-output").FailWith(e.Seq, e.At, p.objects(at), []checks.Evidence{c.event(c.records.At(visible[at]).inv), c.event(f.seq)},
-				"group %d has committed offset %d of %s, but no committed transaction contains an output for %s", f.group, f.final, p.name, c.where(c.records.At(visible[at])))
+				"%v has committed offset %d of %s, but no committed transaction contains an output for %s", checks.Group(f.group), f.final, p.name, c.where(c.records.At(visible[at])))
 		}
 	}
 }

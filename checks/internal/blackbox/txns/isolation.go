@@ -55,7 +55,7 @@ func (c *checker) onDelivered(e *history.Event) {
 	t := &c.txns[r.txn]
 	if t.commit < 0 {
 		c.r.t2.As("open").FailWith(e.Seq, e.At, p.objects(e.Offset), []checks.Evidence{c.event(t.begun), c.event(r.inv), c.event(t.last), c.event(e.Seq)},
-			"a read_committed consumer got %s from %s at offset %d, but no client had requested the commit of its transaction %d", r.id.Name(), p.name, e.Offset, t.name)
+			"a read_committed consumer got %v from %s at offset %d, but no client had requested the commit of its transaction %d", r.id, p.name, e.Offset, t.name)
 		return
 	}
 	if t.read < 0 {
@@ -108,7 +108,7 @@ func (c *checker) finishStream(p *part) {
 		if other := p.ru.at(int64(o)); p.ru.done && other != pos && (other != 0 || p.complete && int64(o) < p.ru.end) {
 			e := c.h.At(p.rc.seq)
 			c.r.t3.As("reads-differ").FailWith(e.Seq, e.At, p.objects(int64(o)), []checks.Evidence{c.event(c.records.At(pos).inv)},
-				"%s has at offset %d %s for read_committed consumers, but %s for read_uncommitted consumers", p.name, o, c.records.At(pos).id.Name(), c.content(other))
+				"%s has at offset %d %v for read_committed consumers, but %s for read_uncommitted consumers", p.name, o, c.records.At(pos).id, c.content(other))
 		}
 	}
 	n := int64(len(p.rc.log))
@@ -123,14 +123,14 @@ func (c *checker) finishStream(p *part) {
 		}
 		e := c.h.At(g.seq)
 		c.r.t3.As("skipped").FailWith(e.Seq, e.At, p.objects(from), []checks.Evidence{c.event(c.records.At(p.rc.log[from]).inv), c.event(g.seq)},
-			"consumer session %d moved in %s from offset %d to %d and skipped %d committed records; the first one is %s at offset %d",
-			g.session, p.name, g.from, g.to, skipped, c.records.At(p.rc.log[from]).id.Name(), from)
+			"%v moved in %s from offset %d to %d and skipped %d committed records; the first one is %v at offset %d",
+			checks.Session(g.session), p.name, g.from, g.to, skipped, c.records.At(p.rc.log[from]).id, from)
 	}
 }
 
-func (c *checker) content(pos int32) string {
+func (c *checker) content(pos int32) *checks.Sentence {
 	if pos == 0 {
-		return "no record"
+		return checks.Say("no record")
 	}
-	return c.records.At(pos).id.Name()
+	return checks.Say("%v", c.records.At(pos).id)
 }

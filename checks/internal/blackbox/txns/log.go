@@ -105,14 +105,9 @@ func (c *checker) onSent(e *history.Event) {
 	r.acked = e.Offset
 	if r.txn != 0 {
 		c.txns[r.txn].parts++
-		c.checkFenced(r.fencer, r.inv, e, "produce", "%s was acknowledged", recordName(r.id))
+		c.checkFenced(r.fencer, r.inv, e, "produce", "%v was acknowledged", r.id)
 	}
 }
-
-// recordName prints the name of a record. Its text is made only for a violation.
-type recordName history.RecordID
-
-func (n recordName) String() string { return history.RecordID(n).Name() }
 
 // find returns the position of a record in records, or 0 if it was never sent.
 func (c *checker) find(id history.RecordID) int32 { return c.byID.Get(id.Instance(), id.Counter()) }
@@ -192,7 +187,7 @@ func (c *checker) place(pos int32) {
 	}
 	e := c.h.At(p.rc.seq)
 	c.r.t3.As("plain-record-hidden").FailWith(e.Seq, e.At, p.objects(r.ru), []checks.Evidence{c.event(r.inv), c.event(e.Seq)},
-		"%s in %s at offset %d belongs to no transaction, but read_committed consumers do not get it", r.id.Name(), p.name, r.ru)
+		"%v in %s at offset %d belongs to no transaction, but read_committed consumers do not get it", r.id, p.name, r.ru)
 }
 
 func (c *checker) hide(r *record, pos int32) {

@@ -57,7 +57,7 @@ func (c *checker) countUnmarked() []checks.Allowed {
 			if i < 0 { // the record waits behind them
 				i = slices.IndexFunc(c.a.Unmarked, func(u checks.Weakness) bool { return u.Part == p.key })
 			}
-			a.Sentence = fmt.Sprintf("in Kafka, %s; first: %s at offset %d", c.a.Unmarked[i].Kind.Row().Effect, p.name, offset)
+			a.Explanation = checks.Explained("in Kafka, "+c.a.Unmarked[i].Kind.Row().Effect, 0, fmt.Sprintf("%s at offset %d", p.name, offset))
 		}
 	}
 	for pos := int32(1); pos < c.records.Len(); pos++ {

@@ -1,7 +1,6 @@
 package fencing
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -15,7 +14,7 @@ import (
 
 // claim is the identity that a request to a coordinator states.
 type claim interface {
-	fmt.Stringer
+	say() *checks.Sentence
 	// decide returns what the coordinator on a node must answer now.
 	decide(m *Model, node int32) decision
 }
@@ -33,18 +32,18 @@ func wrongEpoch(refusal answers, value string, got, has int32) decision {
 	return decision{allowed: refusal, value: value, future: got > has, has: has}
 }
 
-func (d decision) reason() string {
+func (d decision) reason() *checks.Sentence {
 	switch {
 	case d.value == "" || d.allowed&accepted != 0:
-		return ""
+		return nil
 	case d.allowed == unreleasedInstance:
-		return ", because the instance id is in use"
+		return checks.Say(", because the instance id is in use")
 	case d.value == memberID:
-		return ", because the group lacks this member"
+		return checks.Say(", because the group lacks this member")
 	case d.value == instanceID:
-		return ", because the instance id does not belong to this member"
+		return checks.Say(", because the instance id does not belong to this member")
 	}
-	return fmt.Sprintf(", because the current %s is %d", d.value, d.has)
+	return checks.Say(", because the current %s is %d", checks.Words(string(d.value)), d.has)
 }
 
 // pending is a request to a coordinator without a response.
@@ -137,7 +136,7 @@ func (m *Model) checkClaim(x *traffic.Exchange) {
 		}
 		m.findings.Rule(rule).Evaluated++
 		if got&p.allowed == 0 && m.cfg.Trusted(p.log) {
-			m.fail(rule, x, about, "of %v with %s, but the answer must be %v%s", p.claim, codeName(code), p.allowed, p.reason())
+			m.fail(rule, x, about, "of %v with %s, but the answer must be %v%s", p.say(), checks.Words(codeName(code)), checks.Words(p.allowed.String()), p.reason())
 			return
 		}
 	}
@@ -180,6 +179,6 @@ func (m *Model) checkOffset(now clock.Instant, node int32, r *bytes.GroupRecord)
 	}
 	if sender.offsets != nil && m.cfg.Trusted(d.log) {
 		about := &checks.Subject{Node: node, Group: r.Group, Fact: view.GroupOffsetsCommitted{}.FactName()}
-		rule.Fail(-1, now, about, "n%d accepted a commit from %v, with offset %d of %v, but the answer must be %v%s", node, &sender, r.Offset, r.At, d.allowed, d.reason())
+		rule.Fail(-1, now, about, "n%d accepted a commit from %v, with offset %d of %v, but the answer must be %v%s", node, sender.say(), r.Offset, r.At, checks.Words(d.allowed.String()), d.reason())
 	}
 }

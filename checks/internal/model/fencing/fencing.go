@@ -19,7 +19,6 @@
 package fencing
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -228,5 +227,5 @@ func (m *Model) OnResponse(x *traffic.Exchange) {
 // fail reports a response. about has the subject of the violation.
 func (m *Model) fail(rule string, x *traffic.Exchange, about checks.Subject, format string, args ...any) {
 	about.Node = x.Node
-	m.findings.Rule(rule).Fail(-1, x.Now, &about, "n%d answered %s v%d %s", x.Node, kmsg.NameForKey(x.Request.Key()), x.Request.GetVersion(), fmt.Sprintf(format, args...))
+	m.findings.Rule(rule).Fail(-1, x.Now, &about, "n%d answered %s v%d %s", x.Node, checks.Words(kmsg.NameForKey(x.Request.Key())), x.Request.GetVersion(), checks.Say(format, args...))
 }

@@ -2,7 +2,6 @@ package fencing
 
 import (
 	"cmp"
-	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -43,18 +42,18 @@ type subject struct {
 	marker             bool // the floor is that of markers of transaction.version 2
 }
 
-func (s *subject) String() string {
+func (s *subject) say() *checks.Sentence {
 	switch {
 	case s.member != "":
-		return fmt.Sprintf("member %q of group %q", s.member, s.group)
+		return checks.Say("%v of group %q", checks.Member(s.member), s.group)
 	case s.txn != "":
-		return fmt.Sprintf("transactional id %q", s.txn)
+		return checks.Say("transactional id %q", s.txn)
 	case s.value == quorumEpoch:
-		return "the metadata log"
+		return checks.Say("the metadata log")
 	case s.value == leaderEpoch:
-		return s.name()
+		return checks.Say("%s", s.name())
 	}
-	return fmt.Sprintf("producer id %d in %s", s.producer, s.name())
+	return checks.Say("%v in %s", checks.ProducerID(s.producer), s.name())
 }
 
 // floor returns the floor of a subject on a node. It begins again after the instant at which the node may have forgotten it.
@@ -84,7 +83,7 @@ func (m *Model) notBelow(x *traffic.Exchange, s subject, f *floor, epoch, grace 
 	}
 	if answerOf(x, code) == accepted && m.cfg.Complete() {
 		about := checks.Subject{Partition: s.name(), Group: s.group, Txn: s.txn}
-		m.fail("R5", x, about, "for %v in %s %d with %s, but it has needed at least %d since %v", s.String(), s.value, epoch, codeName(code), l.epoch-grace, l.since)
+		m.fail("R5", x, about, "for %v in %s %d with %s, but it has needed at least %d since %v", s.say(), checks.Words(string(s.value)), epoch, checks.Words(codeName(code)), l.epoch-grace, l.since)
 	}
 }
 

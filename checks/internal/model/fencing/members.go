@@ -1,11 +1,11 @@
 package fencing
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks"
 	"trial/checks/bytes"
 	"trial/checks/internal/model/membership"
 	"trial/checks/internal/model/traffic"
@@ -43,15 +43,15 @@ type offset struct {
 	offset int64
 }
 
-func (c *member) String() string {
-	s := fmt.Sprintf("member %q of group %q", c.id, c.group)
+func (c *member) say() *checks.Sentence {
+	s := checks.Say("%v of group %q", checks.Member(c.id), c.group)
 	if c.instance != nil {
-		s += fmt.Sprintf(" (instance id %q)", *c.instance)
+		s = checks.Say("%v (instance id %q)", s, *c.instance)
 	}
 	if c.key == kmsg.JoinGroup || c.key == kmsg.LeaveGroup {
 		return s
 	}
-	return fmt.Sprintf("%s in generation or epoch %d", s, c.epoch)
+	return checks.Say("%s in generation or epoch %d", s, c.epoch)
 }
 
 func memberOf(req kmsg.Request) claim {

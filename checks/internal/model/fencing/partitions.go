@@ -104,7 +104,7 @@ func (m *Model) leader(x *traffic.Exchange, p partition, epoch int32, code int16
 	m.findings.Rule(rule).Evaluated++
 	if got&allowed == 0 {
 		m.fail(rule, x, checks.Subject{Partition: p.name()}, "for %s in leader epoch %d with %s, but the answer must be %v, because its replica has had leader epoch %d since %v",
-			p.name(), epoch, codeName(code), allowed, first.epoch, first.since)
+			p.name(), epoch, checks.Words(codeName(code)), checks.Words(allowed.String()), first.epoch, first.since)
 	}
 }
 

@@ -1,12 +1,12 @@
 package fencing
 
 import (
-	"fmt"
 	"math"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks"
 	"trial/checks/bytes"
 	"trial/checks/internal/model/traffic"
 	"trial/clock"
@@ -29,8 +29,8 @@ type producer struct {
 	verifies bool // AddPartitionsToTxn that adds nothing
 }
 
-func (c *producer) String() string {
-	return fmt.Sprintf("transactional id %q (producer id %d, producer epoch %d)", c.txn, c.id, c.epoch)
+func (c *producer) say() *checks.Sentence {
+	return checks.Say("transactional id %q (producer id %d, producer epoch %d)", c.txn, c.id, c.epoch)
 }
 
 func producerOf(req kmsg.Request) claim {

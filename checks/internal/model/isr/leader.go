@@ -1,7 +1,6 @@
 package isr
 
 import (
-	"fmt"
 	"math"
 	"slices"
 
@@ -145,7 +144,7 @@ func (l *leader) fail(rule *checks.Rule, offset int64, format string, args ...an
 	if l.fact != nil {
 		about.Fact = l.fact.FactName()
 	}
-	rule.Fail(-1, l.now, about, "n%d, leader of %s in leader epoch %d, %s", l.broker.id, l.of.name, l.epoch, fmt.Sprintf(format, args...))
+	rule.Fail(-1, l.now, about, "n%d, leader of %s in leader epoch %d, %s", l.broker.id, l.of.name, l.epoch, checks.Say(format, args...))
 }
 
 func without(ids, others []int32) []int32 {

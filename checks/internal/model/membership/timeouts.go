@@ -1,7 +1,6 @@
 package membership
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
@@ -61,14 +60,14 @@ func (m *Model) checkRemoval(c *coordinator, g *Group, member *Member) {
 	if member.leaves || m.now >= expires && !waits || m.now >= late {
 		return
 	}
-	session, rebalance := fmt.Sprintf("its session of %v lasts until %v", member.session.least, expires), "no rebalance timeout applies to it"
+	session, rebalance := checks.Say("its session of %v lasts until %v", member.session.least, expires), checks.Say("no rebalance timeout applies to it")
 	if waits {
-		session = "it waits for a response"
+		session = checks.Say("it waits for a response")
 	}
 	if late != clock.Never {
-		rebalance = fmt.Sprintf("the rebalance timeout lasts until %v", late)
+		rebalance = checks.Say("the rebalance timeout lasts until %v", late)
 	}
-	m.fail(m.early, c, g, "removed member %q from group %q too early: %s, and %s", member.ID, g.id, session, rebalance)
+	m.fail(m.early, c, g, "removed %v from group %q too early: %s, and %s", checks.Member(member.ID), g.id, session, rebalance)
 }
 
 func (m *Model) checkNewMember(c *coordinator, g *Group, id string) {
@@ -115,13 +114,13 @@ func (m *Model) checkGroup(c *coordinator, g *Group) {
 			_, timeout = m.Coordinators.Brokers.GroupTimeouts(c.Node, g.id)
 		}
 		if overdue(timers.GroupRebalance, g.since, timeout) {
-			m.fail(m.late, c, g, "keeps group %q in the state %s since %v, but it must wait only for %v", g.id, g.Phase, g.since, timeout)
+			m.fail(m.late, c, g, "keeps group %q in the state %s since %v, but it must wait only for %v", g.id, checks.Words(string(g.Phase)), g.since, timeout)
 		}
 	}
 	for _, member := range g.Members {
 		check := func(class engine.TimerClass, from clock.Instant, timeout clock.Duration, owed string) {
 			if overdue(class, from, timeout) {
-				m.fail(m.late, c, g, "has not removed member %q from group %q, although it has waited for %s since %v (timeout: %v)", member.ID, g.id, owed, from, timeout)
+				m.fail(m.late, c, g, "has not removed %v from group %q, although it has waited for %s since %v (timeout: %v)", checks.Member(member.ID), g.id, checks.Words(owed), from, timeout)
 			}
 		}
 		if g.waits(member) == missing && member.session.known {
@@ -149,5 +148,5 @@ func (m *Model) fail(rule *checks.Rule, c *coordinator, g *Group, format string,
 	if rule == m.early {
 		about.Fact = view.GroupMemberRemoved{}.FactName()
 	}
-	rule.Fail(-1, m.now, about, "n%d, coordinator of %s since %v, %s", c.Node, c.Partition, c.Loaded, fmt.Sprintf(format, args...))
+	rule.Fail(-1, m.now, about, "n%d, coordinator of %s since %v, %s", c.Node, c.Partition, c.Loaded, checks.Say(format, args...))
 }

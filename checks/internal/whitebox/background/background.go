@@ -13,7 +13,6 @@
 package background
 
 import (
-	"fmt"
 	"slices"
 
 	"trial/checks"
@@ -107,24 +106,24 @@ func (c *Checker) check() {
 	var all []string
 	for i := range c.entries {
 		if e := &c.entries[i]; c.now > max(e.due, c.idleSince.Add(e.wait)).Add(limit+c.Retries) {
-			if all = append(all, e.String()); first == nil || e.due < first.due {
+			if all = append(all, e.say().String()); first == nil || e.due < first.due {
 				first = e
 			}
 		}
 	}
 	if first != nil && rule.Failed == 0 {
 		rule.FailWith(-1, c.now, &checks.Subject{Partition: first.partition, Node: first.node}, checks.Lines(all...), "%v: this was due at %v and makes no progress, although the cluster has been idle since %v",
-			first, first.due, c.idleSince)
+			first.say(), first.due, c.idleSince)
 	}
 }
 
-func (e *entry) String() string {
-	s := fmt.Sprintf("n%d must %s", e.node, e.what)
+func (e *entry) say() *checks.Sentence {
+	s := checks.Say("n%d must %v", e.node, checks.Words(string(e.what)))
 	if e.of != "" {
-		s += fmt.Sprintf(" %q", e.of)
+		s = checks.Say("%v %q", s, e.of)
 	}
 	if e.partition != "" {
-		s += " (" + e.partition + ")"
+		s = checks.Say("%v (%s)", s, e.partition)
 	}
 	return s
 }

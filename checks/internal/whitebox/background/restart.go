@@ -2,7 +2,6 @@ package background
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"trial/checks"
@@ -30,7 +29,7 @@ func (c *Checker) OnRestart(now clock.Instant, r *Restart) {
 	for i := range r.Before {
 		was := &r.Before[i]
 		rule.Evaluated++
-		if why := r.change(was); why != "" {
+		if why := r.change(was); why != nil {
 			rule.Fail(-1, now, &checks.Subject{Partition: was.Partition, Node: r.Node}, "after a clean restart of n%d in an idle cluster, %s %s", r.Node, was.Partition, why)
 			return
 		}
@@ -38,10 +37,10 @@ func (c *Checker) OnRestart(now clock.Instant, r *Restart) {
 }
 
 // change describes what the restart has changed in a replica; "" for nothing. Timeouts may have appended and deleted records meanwhile.
-func (r *Restart) change(was *view.Kept) string {
+func (r *Restart) change(was *view.Kept) *checks.Sentence {
 	i := slices.IndexFunc(r.After, func(k view.Kept) bool { return k.Partition == was.Partition })
 	if i < 0 {
-		return "is not open"
+		return checks.Say("is not open")
 	}
 	is, hw := &r.After[i], was.HW
 	if lagging, elected := r.Elected[was.Partition]; elected {
@@ -49,18 +48,18 @@ func (r *Restart) change(was *view.Kept) string {
 	}
 	switch {
 	case !is.Clean && !r.SyncFailed:
-		return "was recovered as after a crash"
+		return checks.Say("was recovered as after a crash")
 	case was.Volume >= 0 && is.Volume != was.Volume:
-		return fmt.Sprintf("has left volume %d", was.Volume)
+		return checks.Say("has left volume %d", was.Volume)
 	case is.Start < was.Start || is.HW < hw || is.End < was.HW:
-		return fmt.Sprintf("has the offsets [%d,%d) and high watermark %d, but it had [%d,%d) and %d", is.Start, is.End, is.HW, was.Start, was.End, was.HW)
+		return checks.Say("has the offsets [%d,%d) and high watermark %d, but it had [%d,%d) and %d", is.Start, is.End, is.HW, was.Start, was.End, was.HW)
 	case is.End != was.End:
-		return ""
+		return nil
 	}
 	reloads := was.Coordinates && !slices.Contains(r.Incomplete, was.Partition)
 	for _, k := range append(r.After[i:i+1:i+1], r.Others...) {
 		if reloads && k.Coordinates && k.Partition == was.Partition && k.End == was.End {
-			if why := cmp.Or(difference(was.Coordinator, k.Coordinator), lostMembers(was.Groups, k.Groups)); why != "" {
+			if why := cmp.Or(difference(was.Coordinator, k.Coordinator), lostMembers(was.Groups, k.Groups)); why != nil {
 				return why
 			}
 		}
@@ -69,7 +68,7 @@ func (r *Restart) change(was *view.Kept) string {
 }
 
 // lostMembers compares the classic groups that were stable. A session that has ended since begins a rebalance without a record.
-func lostMembers(was, is []view.KeptGroup) (why string) {
+func lostMembers(was, is []view.KeptGroup) (why *checks.Sentence) {
 	for _, g := range was {
 		switch i := slices.IndexFunc(is, func(k view.KeptGroup) bool { return k.ID == g.ID }); {
 		case g.Members == nil:
@@ -82,16 +81,16 @@ func lostMembers(was, is []view.KeptGroup) (why string) {
 	return why
 }
 
-func difference(was, is []string) string {
+func difference(was, is []string) *checks.Sentence {
 	for _, line := range was {
 		if !slices.Contains(is, line) {
-			return "no longer has " + line
+			return checks.Say("no longer has %s", line)
 		}
 	}
 	for _, line := range is {
 		if !slices.Contains(was, line) {
-			return "has gained " + line
+			return checks.Say("has gained %s", line)
 		}
 	}
-	return ""
+	return nil
 }

@@ -2,7 +2,6 @@ package converge
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"trial/checks"
@@ -124,7 +123,7 @@ func compareCompacted(at clock.Instant, g Group, a, b *copyOf, rule *checks.Rule
 			}
 			theirs = theirs[1:]
 		default:
-			if why := differ(a, b, &mine[0], &theirs[0]); why != "" {
+			if why := differ(a, b, &mine[0], &theirs[0]); why != nil {
 				rule.Fail(-1, at, about, "the log of %s differs at offset %d: %s", g.Dir, mine[0].Offset, why)
 				return
 			}
@@ -134,13 +133,13 @@ func compareCompacted(at clock.Instant, g Group, a, b *copyOf, rule *checks.Rule
 }
 
 // differ returns how two records at the same offset differ, or their batches; "" if they are equal.
-func differ(a, b *copyOf, x, y *record) string {
+func differ(a, b *copyOf, x, y *record) *checks.Sentence {
 	if !slices.Equal(x.Key, y.Key) || !slices.Equal(x.Value, y.Value) || !slices.Equal(x.Identity, y.Identity) || (x.Value == nil) != (y.Value == nil) || x.Timestamp != y.Timestamp {
-		return fmt.Sprintf("n%d and n%d have different records", a.node, b.node)
+		return checks.Say("n%d and n%d have different records", a.node, b.node)
 	}
 	p, q := &a.batches[x.batch], &b.batches[y.batch]
 	if p.Base != q.Base || p.Last != q.Last || p.LeaderEpoch != q.LeaderEpoch || p.ProducerID != q.ProducerID || p.ProducerEpoch != q.ProducerEpoch || p.BaseSequence != q.BaseSequence {
-		return fmt.Sprintf("n%d has %s, but n%d has %s", a.node, show(p), b.node, show(q))
+		return checks.Say("n%d has %s, but n%d has %s", a.node, show(p), b.node, show(q))
 	}
-	return ""
+	return nil
 }

@@ -172,6 +172,6 @@ func compare(at clock.Instant, g Group, a, b *copyOf, rule *checks.Rule) {
 	rule.Fail(-1, at, about, "the log of %s differs at offset %d: n%d has %s, but n%d has %s", g.Dir, min(x.Base, y.Base), a.node, show(x), b.node, show(y))
 }
 
-func show(b *bytes.Batch) string {
-	return fmt.Sprintf("the batch [%d,%d] of leader epoch %d with CRC %08x", b.Base, b.Last, b.LeaderEpoch, b.CRC)
+func show(b *bytes.Batch) *checks.Sentence {
+	return checks.Say("the batch [%d,%d] of leader epoch %d with CRC %08x", b.Base, b.Last, b.LeaderEpoch, b.CRC)
 }

@@ -507,8 +507,8 @@ func (l *logModel) where(o int64) *checks.Subject {
 // metadataLog is the name of the controllers' log in sentences.
 const metadataLog = "metadata"
 
-func show(b view.Batch) string {
-	return fmt.Sprintf("[%d,%d] of leader epoch %d, CRC %08x", b.Base, b.Last, b.LeaderEpoch, b.CRC)
+func show(b view.Batch) *checks.Sentence {
+	return checks.Say("[%d,%d] of leader epoch %d, CRC %08x", b.Base, b.Last, b.LeaderEpoch, b.CRC)
 }
 
 func has(list []int32, id int32) bool { return slices.Contains(list, id) }

@@ -3,6 +3,7 @@ package invariant
 import (
 	"slices"
 
+	"trial/checks"
 	"trial/checks/bytes"
 	"trial/checks/history"
 	"trial/clock"
@@ -62,8 +63,8 @@ func (c *Checker) joined(n int, g *groupState, f *view.GroupFormed) {
 		case f.Loaded, m.Instance != "": // clients of static members do not send a member id
 			g.joinedIDs = append(g.joinedIDs, m.ID)
 		case !g.joinedWithoutID:
-			c.r.g8.Fail(-1, c.now, nil, "n%d has member %q in generation %d of group %q, but no client has joined with this member id",
-				c.id(n), m.ID, f.Generation, f.Group)
+			c.r.g8.Fail(-1, c.now, nil, "n%d has %v in generation %d of group %q, but no client has joined with this member id",
+				c.id(n), checks.Member(m.ID), f.Generation, f.Group)
 			return
 		}
 	}
@@ -110,7 +111,7 @@ func (c *Checker) onGroupAssigned(n int, f *view.GroupAssigned) {
 		}
 		c.r.g1.Evaluated++
 		if !slices.Contains(g.members, m.ID) {
-			c.r.g1.Fail(-1, c.now, nil, "n%d assigned partitions in generation %d of group %q to member %q, but only the members %q have joined it", c.id(n), f.Generation, f.Group, m.ID, g.members)
+			c.r.g1.Fail(-1, c.now, nil, "n%d assigned partitions in generation %d of group %q to %v, but only the members %q have joined it", c.id(n), f.Generation, f.Group, checks.Member(m.ID), g.members)
 			return
 		}
 	}

@@ -2,7 +2,6 @@ package invariant
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 
@@ -191,11 +190,11 @@ func (c *Checker) admission(p *partition, was *registration) {
 }
 
 // admittedAs says what a broker became with the last change of the partition.
-func (p *partition) admittedAs(was *registration, id int32) string {
+func (p *partition) admittedAs(was *registration, id int32) *checks.Sentence {
 	if p.reg.leader == id && was.leader != id {
-		return fmt.Sprintf("became the leader of %s", p.name)
+		return checks.Say("became the leader of %s", p.name)
 	}
-	return fmt.Sprintf("joined the ISR %v of %s", p.reg.isr, p.name)
+	return checks.Say("joined the ISR %v of %s", p.reg.isr, p.name)
 }
 
 // onBroker applies a committed broker record. It checks W8 and W9.
@@ -373,5 +372,5 @@ func (c *Checker) eligible(p *partition, m int32) {
 		state = "in a controlled shutdown"
 	}
 	c.r.w10.Fail(-1, c.now, &checks.Subject{Partition: p.name}, "n%d is %s, but it is in the ISR %v of %s (leader %d, partition epoch %d)",
-		m, state, p.reg.isr, p.name, p.reg.leader, p.reg.partitionEpoch)
+		m, checks.Words(state), p.reg.isr, p.name, p.reg.leader, p.reg.partitionEpoch)
 }

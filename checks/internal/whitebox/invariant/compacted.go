@@ -2,7 +2,6 @@ package invariant
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 
@@ -109,9 +108,9 @@ func (c *Checker) wallMs() int64 { return c.cfg.EpochMs + c.jumps.Wall(c.now).Ms
 
 // whyKept returns why a record of a batch must still be there; "" if it may be missing. The cleaner counts
 // delete.retention.ms from its first cleaning and by its own clock, so a timestamp only delays that by min.compaction.lag.ms.
-func (c *Checker) whyKept(log *cleaned, o *knownBatch, r *keyedRecord) string {
+func (c *Checker) whyKept(log *cleaned, o *knownBatch, r *keyedRecord) *checks.Sentence {
 	if c.now < log.topic.CompactedFrom {
-		return fmt.Sprintf("the record at offset %d, but the topic was not compacted yet", r.offset)
+		return checks.Say("the record at offset %d, but the topic was not compacted yet", r.offset)
 	}
 	now, kept := c.wallMs(), log.topic.DeleteRetention.Ms()
 	old := func(ms int64) bool { return log.topic.MinLag == 0 || ms+log.topic.MinLag.Ms() <= now }
@@ -119,25 +118,25 @@ func (c *Checker) whyKept(log *cleaned, o *knownBatch, r *keyedRecord) string {
 	same := log.byKey[r.key]
 	for i := len(same) - 1; i >= 0; i-- {
 		if same[i].offset > r.offset && old(same[i].ms) {
-			return ""
+			return nil
 		}
 	}
 	switch {
 	case r.key == 0, r.tombstone && expired, slices.Contains(log.missedKeys, r.key) && c.f.Excuse(weakness.CompactedMarker, "W17"):
-		return ""
+		return nil
 	case !r.tombstone:
-		return fmt.Sprintf("the record at offset %d, but min.compaction.lag.ms has not passed for any later record with its key", r.offset)
+		return checks.Say("the record at offset %d, but min.compaction.lag.ms has not passed for any later record with its key", r.offset)
 	}
-	return fmt.Sprintf("the tombstone at offset %d, but delete.retention.ms has not passed", r.offset)
+	return checks.Say("the tombstone at offset %d, but delete.retention.ms has not passed", r.offset)
 }
 
 // whyMarkerKept returns why the marker of a transaction must still be there; "" if it may be missing.
 // Its timestamp is no evidence, because the clock of its leader may have been ahead.
-func (c *Checker) whyMarkerKept(log *cleaned, o *knownBatch) string {
+func (c *Checker) whyMarkerKept(log *cleaned, o *knownBatch) *checks.Sentence {
 	if o.content == nil || o.content.end == nil || o.writtenMs+log.topic.DeleteRetention.Ms() <= c.wallMs() {
-		return ""
+		return nil
 	}
-	return fmt.Sprintf("the transaction marker at offset %d, but delete.retention.ms has not passed", o.Base)
+	return checks.Say("the transaction marker at offset %d, but delete.retention.ms has not passed", o.Base)
 }
 
 // mayLackBatch checks W17 and W16 for a batch that is missing from a compacted log, and reports whether
@@ -148,21 +147,21 @@ func (c *Checker) mayLackBatch(n int, l *logModel, o *knownBatch, what string) b
 		return true
 	}
 	c.r.w17.Evaluated++
-	if why := c.whyMarkerKept(l.cleaned, o); why != "" {
-		c.r.w17.Fail(-1, c.now, l.where(o.Base), "n%d %s %s without %s", c.id(n), what, l.name, why)
+	if why := c.whyMarkerKept(l.cleaned, o); why != nil {
+		c.r.w17.Fail(-1, c.now, l.where(o.Base), "n%d %s %s without %s", c.id(n), checks.Words(what), l.name, why)
 		return false
 	}
 	for i := 0; i < len(o.records) && !o.aborted; i++ {
-		if why := c.whyKept(l.cleaned, o, &o.records[i]); why != "" {
-			c.r.w17.Fail(-1, c.now, l.where(o.records[i].offset), "n%d %s %s without %s", c.id(n), what, l.name, why)
+		if why := c.whyKept(l.cleaned, o, &o.records[i]); why != nil {
+			c.r.w17.Fail(-1, c.now, l.where(o.records[i].offset), "n%d %s %s without %s", c.id(n), checks.Words(what), l.name, why)
 			return false
 		}
 	}
 	c.r.w16.Evaluated++
 	p := o.producer
 	if last, lasts := l.cleaned.last[p.ID]; lasts && o.known && !o.Control && last == (lastData{o.Last, p.Epoch, o.LeaderEpoch}) && !l.expired[p.ID] {
-		c.r.w16.Fail(-1, c.now, l.where(o.Last), "n%d %s %s without the batch %s, the last one of producer id %d: a replica built from this log would accept sequence number %d again",
-			c.id(n), what, l.name, show(o.Batch), p.ID, p.Last)
+		c.r.w16.Fail(-1, c.now, l.where(o.Last), "n%d %s %s without the batch %s, the last one of %v: a replica built from this log would accept sequence number %d again",
+			c.id(n), checks.Words(what), l.name, show(o.Batch), checks.ProducerID(p.ID), p.Last)
 		return false
 	}
 	return true
@@ -179,28 +178,28 @@ func (c *Checker) original(n int, l *logModel, b view.Batch, data *bytes.Batch, 
 		return c.sameMarker(n, l, o, b, data, what)
 	}
 	c.r.w17.Evaluated++
-	fail := func(at int64, why string) {
+	fail := func(at int64, why *checks.Sentence) {
 		c.r.w17.Fail(-1, c.now, l.where(at), "n%d %s %s with the batch %s, but compaction cannot have made it from the batch %s: it %s",
-			c.id(n), what, l.name, show(b), show(o.Batch), why)
+			c.id(n), checks.Words(what), l.name, show(b), show(o.Batch), why)
 	}
 	left := keyedRecords(data)
 	for i := range o.records {
 		r := &o.records[i]
 		if len(left) > 0 && left[0].offset == r.offset {
 			if left[0] != *r {
-				fail(r.offset, fmt.Sprintf("has another record at offset %d", r.offset))
+				fail(r.offset, checks.Say("has another record at offset %d", r.offset))
 				return o.Batch
 			}
 			left = left[1:]
 			continue
 		}
-		if why := c.whyKept(l.cleaned, o, r); why != "" && !o.aborted && l.isComplete() {
-			fail(r.offset, "lacks "+why)
+		if why := c.whyKept(l.cleaned, o, r); why != nil && !o.aborted && l.isComplete() {
+			fail(r.offset, checks.Say("lacks %v", why))
 			return o.Batch
 		}
 	}
 	if len(left) > 0 {
-		fail(left[0].offset, fmt.Sprintf("has a record at offset %d, where the original batch has none", left[0].offset))
+		fail(left[0].offset, checks.Say("has a record at offset %d, where the original batch has none", left[0].offset))
 	}
 	return o.Batch
 }
@@ -214,8 +213,8 @@ func (c *Checker) sameMarker(n int, l *logModel, o *knownBatch, b view.Batch, da
 	case o.content == nil || o.content.end == nil || there && m != *o.content.end:
 		return b
 	case !there:
-		if why := c.whyMarkerKept(l.cleaned, o); why != "" {
-			c.r.w17.Fail(-1, c.now, l.where(o.Base), "n%d %s %s without %s", c.id(n), what, l.name, why)
+		if why := c.whyMarkerKept(l.cleaned, o); why != nil {
+			c.r.w17.Fail(-1, c.now, l.where(o.Base), "n%d %s %s without %s", c.id(n), checks.Words(what), l.name, why)
 		}
 	}
 	c.r.w17.Evaluated++
@@ -374,7 +373,7 @@ func (c *Checker) checkTombstones(n int, p *partition, log *bytes.Log, start int
 			r := &o.records[i]
 			if old, known := last[r.key]; r.tombstone && !there[r.offset] && known && old < r.offset && (r.offset >= p.highestStart || !c.f.Excuse(weakness.RestoredRecords, "W17")) {
 				c.r.w17.Fail(-1, c.now, p.where(r.offset), "n%d %s %s without the tombstone at offset %d, but with the record at offset %d that it deletes",
-					c.id(n), what, p.name, r.offset, old)
+					c.id(n), checks.Words(what), p.name, r.offset, old)
 				return
 			}
 		}
@@ -399,7 +398,7 @@ func (c *Checker) checkMarkers(n int, p *partition, log *bytes.Log, start int64,
 		}
 		if had, found := batchAt(r.log, o.marker); found && had.Control && had.Base == o.marker && r.cleanedAt(o.marker) == nil {
 			c.r.w17.Fail(-1, c.now, p.where(o.marker), "n%d %s %s without the transaction marker at offset %d, but with the batch %s of this transaction",
-				c.id(n), what, p.name, o.marker, show(o.Batch))
+				c.id(n), checks.Words(what), p.name, o.marker, show(o.Batch))
 			return
 		}
 	}
@@ -422,7 +421,7 @@ func (c *Checker) checkCompactedDeletions(n int, p *partition, key checks.Part, 
 		if b := p.origin(p.committed.At(k).Batch); i < 0 || b != nil && b.aborted { // compaction removes aborted records
 			continue
 		}
-		if why := c.whyKept(p.cleaned, p.committed.At(k), &p.committed.At(k).records[i]); why != "" {
+		if why := c.whyKept(p.cleaned, p.committed.At(k), &p.committed.At(k).records[i]); why != nil {
 			rule.Fail(-1, c.now, p.where(o), "n%d has %s only from offset %d on, without %s, and neither retention nor DeleteRecords permits its deletion", c.id(n), p.name, start, why)
 			return
 		}
@@ -465,10 +464,10 @@ func (c *Checker) checkRemaining(n int, l *logModel, r *replica, found []view.Ba
 		case o == nil: // the checker does not know the batch, so it cannot tell whether compaction may remove it
 		case b.Last >= end:
 			c.r.w17.Fail(-1, c.now, l.where(b.Last), "n%d %s %s without the batch %s, the last one: a replica built from this log would assign its offsets again",
-				c.id(n), what, l.name, show(b))
+				c.id(n), checks.Words(what), l.name, show(b))
 			return
 		case k < len(found) && found[k].Base <= b.Last:
-			c.r.w17.Fail(-1, c.now, l.where(b.Base), "n%d %s %s with the batch %s instead of the batch %s", c.id(n), what, l.name, show(found[k]), show(b))
+			c.r.w17.Fail(-1, c.now, l.where(b.Base), "n%d %s %s with the batch %s instead of the batch %s", c.id(n), checks.Words(what), l.name, show(found[k]), show(b))
 			return
 		case !c.mayLackBatch(n, l, o, what):
 			return

@@ -62,7 +62,7 @@ func TestAMissedMarkerExcusesOnlyTheKeysOfItsTransaction(t *testing.T) {
 		c := New(checks.Config{Topics: []checks.Topic{{Name: checks.GroupTopic, Replication: 1, Compacted: true}}})
 		log := c.part(&groupAt).cleaned
 		log.missedMarkers, log.missedKeys = []missedMarker{{}}, []uint64{1}
-		if why := c.whyKept(log, &knownBatch{}, &keyedRecord{key: key}); (why == "") != excused {
+		if why := c.whyKept(log, &knownBatch{}, &keyedRecord{key: key}); (why == nil) != excused {
 			t.Errorf("a record with key %d must stay: %q", key, why)
 		}
 	}

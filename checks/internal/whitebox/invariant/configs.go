@@ -233,7 +233,7 @@ func (c *Checker) onConfigsUsed(n int, f *view.TopicConfigsUsed) {
 	for i := range want {
 		if want[i] != f.Values[i] {
 			c.r.w24.Fail(-1, c.now, nil, "n%d uses %s=%d for %s-%d, but the metadata below offset %d, which it has applied, and its static configs result in %d",
-				c.id(n), view.TopicConfigNames[i], f.Values[i], f.Topic, f.Partition, f.Offset, want[i])
+				c.id(n), checks.Words(view.TopicConfigNames[i]), f.Values[i], f.Topic, f.Partition, f.Offset, want[i])
 			return
 		}
 	}

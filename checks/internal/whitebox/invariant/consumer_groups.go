@@ -1,7 +1,6 @@
 package invariant
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
@@ -124,7 +123,7 @@ func (c *Checker) checkEpochs(p *partition, r *bytes.ConsumerGroupRecord) {
 			c.r.g1.Fail(-1, c.now, p.where(r.RecordAt), "the epoch of group %q decreased from %d to %d", r.Group, g.epoch.Epoch, r.Epoch)
 		}
 	case r.Kind == bytes.GroupCurrentRecord && g != nil && r.Epoch > 0 && r.Epoch < g.members[r.Member]:
-		c.r.g1.Fail(-1, c.now, p.where(r.RecordAt), "the epoch of member %q in group %q decreased from %d to %d", r.Member, r.Group, g.members[r.Member], r.Epoch)
+		c.r.g1.Fail(-1, c.now, p.where(r.RecordAt), "the epoch of %v in group %q decreased from %d to %d", checks.Member(r.Member), r.Group, g.members[r.Member], r.Epoch)
 	}
 }
 
@@ -143,12 +142,12 @@ func (c *Checker) checkOneOwner(p *partition, id string, g *consumerGroup) {
 		for _, h := range append(slices.Clone(r.Has), r.Revoking...) {
 			k := ownedKey{h.Topic, h.Partition, h.Subtopology}
 			if other, taken := holder[k]; taken {
-				what := fmt.Sprintf("partition %d of topic %x", h.Partition, h.Topic[:4])
+				what := checks.Say("%v", checks.PartitionByID{Topic: h.Topic, Partition: h.Partition})
 				if r.Type == bytes.StreamsGroup {
-					what = fmt.Sprintf("the active task %s_%d", h.Subtopology, h.Partition)
+					what = checks.Say("the active task %s_%d", h.Subtopology, h.Partition)
 				}
-				c.r.g2.Fail(-1, c.now, p.where(r.RecordAt), "group %q assigned %s to member %q in epoch %d, but member %q still owns it in epoch %d",
-					id, what, m, r.Epoch, other, g.current[other].Epoch)
+				c.r.g2.Fail(-1, c.now, p.where(r.RecordAt), "group %q assigned %s to %v in epoch %d, but %v still owns it in epoch %d",
+					id, what, checks.Member(m), r.Epoch, checks.Member(other), g.current[other].Epoch)
 				return
 			}
 			holder[k] = m

@@ -180,7 +180,7 @@ func TestOnlyOrphansOutliveTheirGroup(t *testing.T) {
 		{Generation: 1, Members: []string{"new", "old"}, Epochs: []int32{2, 7}},
 		{Generation: 1, Members: []string{"old"}, Epochs: []int32{7}},
 	} {
-		if why := epochsDiffer(g.consumerGroups[""], g.orphans[""], &got); (why == "") != (i < 2) {
+		if why := epochsDiffer(g.consumerGroups[""], g.orphans[""], &got); (why == nil) != (i < 2) {
 			t.Errorf("%+v: %q", got, why)
 		}
 	}
@@ -204,7 +204,7 @@ func TestATombstoneOfAClassicGroupDeletesOnlyTheMembersBeforeIt(t *testing.T) {
 		{[]string{"new", "unknown"}, false},
 	} {
 		got := view.GroupState{Generation: 1, Members: row.members, Epochs: []int32{1, 1}}
-		if why := epochsDiffer(g.consumerGroups[""], g.orphans[""], &got); (why == "") != row.right {
+		if why := epochsDiffer(g.consumerGroups[""], g.orphans[""], &got); (why == nil) != row.right {
 			t.Errorf("%v: %q", row.members, why)
 		}
 	}

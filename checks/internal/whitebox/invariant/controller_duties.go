@@ -16,7 +16,7 @@ import (
 func (c *Checker) checkActive(n int, did string) {
 	c.r.w14.Evaluated++
 	if v := c.meta.voter(n); v.role != "leader" && v.role != "" {
-		c.r.w14.Fail(-1, c.now, nil, "n%d %s as the active controller, but its role in quorum epoch %d is %s", c.id(n), did, v.epoch, v.role)
+		c.r.w14.Fail(-1, c.now, nil, "n%d %s as the active controller, but its role in quorum epoch %d is %s", c.id(n), checks.Words(did), v.epoch, checks.Words(v.role))
 	}
 }
 
@@ -109,6 +109,6 @@ func (c *Checker) checkLeadership(p *partition) {
 		candidates = p.reg.elr
 	}
 	if i := slices.IndexFunc(candidates, func(m int32) bool { return c.mayLead(p, m) && c.broker(m).caughtUp[c.broker(m).epoch] }); i >= 0 {
-		c.r.v12.Fail(-1, c.now, &checks.Subject{Partition: p.name}, "%s has no leader at metadata offset %d, although n%d is in its %s and is not fenced", p.name, c.metaSeen, candidates[i], p.memberOf(candidates[i]))
+		c.r.v12.Fail(-1, c.now, &checks.Subject{Partition: p.name}, "%s has no leader at metadata offset %d, although n%d is in its %s and is not fenced", p.name, c.metaSeen, candidates[i], checks.Words(p.memberOf(candidates[i])))
 	}
 }

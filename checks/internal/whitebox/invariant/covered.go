@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"trial/checks"
 	"trial/engine"
 	"trial/engine/kafka/view"
 )
@@ -56,6 +57,6 @@ func (c *Checker) checkCovered(n int, p *partition, hw int64, event string) {
 	c.r.w22.Evaluated++
 	if hw <= r.end && hw > max(r.match, r.start) { // W6 checks that it is within the log
 		c.r.w22.Fail(-1, c.now, p.where(r.match), "n%d %s: its high watermark in %s is %d, but its log equals the committed log only below offset %d, and %d is the end of the committed log",
-			c.id(n), event, p.name, hw, r.match, p.trueHW)
+			c.id(n), checks.Words(event), p.name, hw, r.match, p.trueHW)
 	}
 }

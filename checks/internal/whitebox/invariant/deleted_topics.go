@@ -2,7 +2,6 @@ package invariant
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"trial/checks"
@@ -102,6 +101,6 @@ func (g *groupsOf) offsetOf(t *forgetting) (first offsetKey, found *bytes.GroupR
 func differentTopics(a, b [16]byte) bool { return a != [16]byte{} && b != [16]byte{} && a != b }
 
 // ofAnotherTopic describes an offset that belongs to a deleted topic with the same name.
-func ofAnotherTopic(r *bytes.GroupRecord) string {
-	return fmt.Sprintf("but it was committed for topic %x of the same name, in the record at offset %d", r.TopicID[:4], r.RecordAt)
+func ofAnotherTopic(r *bytes.GroupRecord) *checks.Sentence {
+	return checks.Say("but it was committed for topic %x of the same name, in the record at offset %d", r.TopicID[:4], r.RecordAt)
 }

@@ -2,7 +2,6 @@ package invariant
 
 import (
 	"cmp"
-	"fmt"
 	"math/bits"
 	"slices"
 	"strconv"
@@ -29,9 +28,9 @@ func (c *Checker) checkElected(n int, p *partition, r *replica, f *view.BecameLe
 		}
 		c.shorten(p, r.match, epoch)
 	case r.match < need:
-		if refusal := c.refuseLoss(n, p, r, f, need); refusal != "" && c.meta.split {
+		if refusal := c.refuseLoss(n, p, r, f, need); refusal != nil && c.meta.split {
 			c.allowAfterSplit(n, p, epoch)
-		} else if refusal != "" {
+		} else if refusal != nil {
 			c.r.w2.Fail(-1, c.now, p.where(r.match),
 				"n%d became leader of %s in leader epoch %d with log end offset %d, but its log equals the committed log only below offset %d, not up to %d, and this loss is not allowed: %s",
 				c.id(n), p.name, epoch, f.Start, r.match, need, refusal)
@@ -67,9 +66,9 @@ const flushed = "every record was flushed before it was acknowledged (flush.mess
 
 // refuseLoss returns why a new leader must not lack committed records; "" if it may. After an unclean election the loss
 // cases are D, and C2 for the last known leader. After a clean one it is case N with ELR, and C1, C3 or E without.
-func (c *Checker) refuseLoss(n int, p *partition, r *replica, f *view.BecameLeader, need int64) (refusal string) {
+func (c *Checker) refuseLoss(n int, p *partition, r *replica, f *view.BecameLeader, need int64) (refusal *checks.Sentence) {
 	if c.f.Excuse(r.misplaced, "W2") {
-		return ""
+		return nil
 	}
 	if p.unclean(f.LeaderEpoch) {
 		c.resolve(p)
@@ -77,28 +76,28 @@ func (c *Checker) refuseLoss(n int, p *partition, r *replica, f *view.BecameLead
 		case p.lastKnown && !p.topic.Unclean:
 			return c.refuseLastKnown(p, r, need)
 		case !p.topic.Unclean:
-			return "the election was unclean, but the topic does not permit unclean elections"
+			return checks.Say("the election was unclean, but the topic does not permit unclean elections")
 		case p.alive >= 0:
-			return fmt.Sprintf("the election was unclean, but n%d was alive and in the ISR or ELR", p.alive)
+			return checks.Say("the election was unclean, but n%d was alive and in the ISR or ELR", p.alive)
 		}
-		return ""
+		return nil
 	}
 	switch {
 	case c.cfg.ELR && r.eligibleEarly && c.f.Excuse(weakness.RaisedMinISR, "W2"):
 	case c.cfg.ELR:
-		return "the election was clean"
+		return checks.Say("the election was clean")
 	case !r.lossy:
-		return "the election was clean, and the broker has lost no records in a power failure"
+		return checks.Say("the election was clean, and the broker has lost no records in a power failure")
 	case r.lost > r.match || r.lostEnd < need:
-		return "the broker lacks more records than it has lost in power failures"
+		return checks.Say("the broker lacks more records than it has lost in power failures")
 	case p.topic.FlushEach && !r.wiped:
-		return flushed
+		return checks.Say(flushed)
 	case len(f.ISR) != 1 || f.ISR[0] != c.id(n):
-		return "the broker has lost records in a power failure, but it was not the last in-sync replica"
+		return checks.Say("the broker has lost records in a power failure, but it was not the last in-sync replica")
 	case p.fewestCopies(r.match) < c.lowestMinISR(p):
-		return "fewer replicas than min.insync.replicas had the records when they were committed"
+		return checks.Say("fewer replicas than min.insync.replicas had the records when they were committed")
 	}
-	return ""
+	return nil
 }
 
 // lowestMinISR returns how many replicas at least had each committed record. The plan has only a lower bound for topics
@@ -151,19 +150,19 @@ func (r *replica) addedAgain() bool {
 // refuseLastKnown is refuseLoss for case C2: ISR and ELR are empty, and the last known leader leads again.
 // The loss is allowed if at least min.insync.replicas of the replicas with the records were dropped
 // from the ELR for a cause (package eligible), and the leader itself has lost the records.
-func (c *Checker) refuseLastKnown(p *partition, r *replica, need int64) (refusal string) {
+func (c *Checker) refuseLastKnown(p *partition, r *replica, need int64) (refusal *checks.Sentence) {
 	if r.addedAgain() {
-		return ""
+		return nil
 	}
 	if !r.lossy || r.lost > r.match || r.lostEnd < need {
-		return "the broker is the last known leader, but it has not lost the missing records in a power failure"
+		return checks.Say("the broker is the last known leader, but it has not lost the missing records in a power failure")
 	}
 	if p.topic.FlushEach && !r.wiped {
-		return flushed
+		return checks.Say(flushed)
 	}
-	dropped, refusal := c.departures.Dropped(p.key.id, p.key.partition)
-	if refusal != "" {
-		return "the broker is the last known leader, but " + refusal
+	dropped, departure := c.departures.Dropped(p.key.id, p.key.partition)
+	if departure != "" {
+		return checks.Say("the broker is the last known leader, but %s", departure)
 	}
 	// A new replica gets only the batches that retention and compaction have left. It counts for the earlier ones, too.
 	holders := uint64(0)
@@ -184,10 +183,10 @@ func (c *Checker) refuseLastKnown(p *partition, r *replica, need int64) (refusal
 		// The cancellation of a reassignment removes the added replicas, even if too few others have the records.
 		needed := min(lowest, max(bits.OnesCount64(holders&(assigned|crashed)), 1))
 		if n := bits.OnesCount64(holders & crashed); n < needed {
-			return fmt.Sprintf("the broker is the last known leader, but only %d of the replicas with the records have registered as unclean, and at least %d must", n, needed)
+			return checks.Say("the broker is the last known leader, but only %d of the replicas with the records have registered as unclean, and at least %d must", n, needed)
 		}
 	}
-	return ""
+	return nil
 }
 
 // holders returns the replicas that have had a batch of the committed log, also those that got it after its commit.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
 	"trial/internal/data/xslices"
@@ -39,7 +40,7 @@ func (c *Checker) epochCache(n int, p *partition, r *replica, v *epochView, begu
 	for i := 1; i < len(v.epochs); i++ {
 		if a, b := v.epochs[i-1], v.epochs[i]; a.Epoch >= b.Epoch || a.Start >= b.Start {
 			c.r.w19.Fail(-1, c.now, p.where(b.Start), "n%d has a leader epoch cache of %s that is out of order %s: leader epoch %d from offset %d, then leader epoch %d from offset %d",
-				c.id(n), p.name, v.when, a.Epoch, a.Start, b.Epoch, b.Start)
+				c.id(n), p.name, checks.Words(v.when), a.Epoch, a.Start, b.Epoch, b.Start)
 			return
 		}
 	}
@@ -60,12 +61,12 @@ func (c *Checker) epochCache(n int, p *partition, r *replica, v *epochView, begu
 		}
 		if k < 0 || v.epochs[k].Epoch != b.LeaderEpoch {
 			c.r.w19.Fail(-1, c.now, p.where(b.Base), "n%d has in %s at offset %d a batch of leader epoch %d, but its leader epoch cache %v does not have this epoch there %s",
-				c.id(n), p.name, b.Base, b.LeaderEpoch, showEpochs(v.epochs), v.when)
+				c.id(n), p.name, b.Base, b.LeaderEpoch, showEpochs(v.epochs), checks.Words(v.when))
 			return
 		}
 		if before >= 0 && k > before && !gap && !p.topic.Compacted && (k > before+1 || v.epochs[k].Start != base) {
 			c.r.w19.Fail(-1, c.now, p.where(b.Base), "n%d has the leader epoch cache %v of %s %s, but leader epoch %d starts at offset %d",
-				c.id(n), showEpochs(v.epochs), p.name, v.when, b.LeaderEpoch, b.Base)
+				c.id(n), showEpochs(v.epochs), p.name, checks.Words(v.when), b.LeaderEpoch, b.Base)
 			return
 		}
 		gap = false
@@ -82,7 +83,7 @@ func (c *Checker) epochCache(n int, p *partition, r *replica, v *epochView, begu
 	if k+1 < len(v.epochs) {
 		e := v.epochs[k+1]
 		c.r.w19.Fail(-1, c.now, p.where(e.Start), "n%d has in the leader epoch cache of %s %s leader epoch %d from offset %d, but its log, with log end offset %d, has no batch of this epoch",
-			c.id(n), p.name, v.when, e.Epoch, e.Start, r.end)
+			c.id(n), p.name, checks.Words(v.when), e.Epoch, e.Start, r.end)
 	}
 }
 

@@ -1,10 +1,10 @@
 package invariant
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
+	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
 )
@@ -18,15 +18,15 @@ func (c *Checker) onOffsetsRemoved(n int, f *view.GroupOffsetsRemoved) {
 	c.r.g10.Evaluated++
 	for i := range f.Partitions {
 		k := offsetKey{f.Group, bytes.NamedPartition{Topic: f.Partitions[i].Topic, Partition: f.Partitions[i].Partition}}
-		why := ""
+		var why *checks.Sentence
 		if f.Why == "expiry" {
 			why = c.whyOffsetStays(n, f, log, k)
 		} else if r := log.offsets[k]; r != nil && c.exists(r.TopicID, r.At.Partition) {
-			why = fmt.Sprintf("but it was committed for topic %x, which still exists", r.TopicID[:4])
+			why = checks.Say("but it was committed for topic %x, which still exists", r.TopicID[:4])
 		}
-		if why != "" {
+		if why != nil {
 			c.r.g10.Fail(-1, c.now, nil, "n%d, coordinator of %s in leader epoch %d, deleted the committed offset of %s for group %q (%s), %s",
-				c.id(n), p.name, f.LeaderEpoch, k.at, f.Group, f.Why, why)
+				c.id(n), p.name, f.LeaderEpoch, k.at, f.Group, checks.Words(f.Why), why)
 			return
 		}
 	}
@@ -56,7 +56,7 @@ func (c *Checker) checkDeletedGroups(n int, p *partition, o *knownBatch) {
 			}
 			c.subject.group = id
 			c.r.g10.Fail(-1, c.now, p.where(o.Base), "n%d, coordinator of %s in leader epoch %d, deleted group %q, but the group has %s for %s, in the record at offset %d",
-				c.id(n), p.name, o.LeaderEpoch, id, kind, r.At, r.RecordAt)
+				c.id(n), p.name, o.LeaderEpoch, id, checks.Words(kind), r.At, r.RecordAt)
 		}
 	}
 }
@@ -68,32 +68,32 @@ func (c *Checker) exists(id [16]byte, partition int32) bool {
 }
 
 // whyOffsetStays returns why an offset may not expire yet; "" if it may (OffsetMetadataManager.cleanupExpiredOffsets).
-func (c *Checker) whyOffsetStays(n int, f *view.GroupOffsetsRemoved, log *groupsOf, k offsetKey) string {
+func (c *Checker) whyOffsetStays(n int, f *view.GroupOffsetsRemoved, log *groupsOf, k offsetKey) *checks.Sentence {
 	for _, open := range log.pending { // unordered: whether there is any
 		if open[k] != nil {
-			return "but an open transaction has a commit for the partition"
+			return checks.Say("but an open transaction has a commit for the partition")
 		}
 	}
 	r := log.offsets[k]
 	if r == nil {
-		return ""
+		return nil
 	}
 	if member := c.subscriber(n, log, r, k); member != "" {
-		return fmt.Sprintf("but member %q subscribes to the topic", member)
+		return checks.Say("but %v subscribes to the topic", checks.Member(member))
 	}
 	if p := c.phaseOn(n, k.group); p != nil && p.rebalances() {
-		return "but the group is in the state " + p.name
+		return checks.Say("but the group is in the state %v", checks.Words(p.name))
 	}
 	if r.ExpireMs >= 0 {
 		if f.NowMs < r.ExpireMs {
-			return fmt.Sprintf("%d ms before its expiration time", r.ExpireMs-f.NowMs)
+			return checks.Say("%d ms before its expiration time", r.ExpireMs-f.NowMs)
 		}
-		return ""
+		return nil
 	}
 	if since := log.retainedSince(r); f.NowMs-since < c.offsetsRetention(n) {
-		return fmt.Sprintf("%d ms after its retention time began, but that time is %d ms", f.NowMs-since, c.offsetsRetention(n))
+		return checks.Say("%d ms after its retention time began, but that time is %d ms", f.NowMs-since, c.offsetsRetention(n))
 	}
-	return ""
+	return nil
 }
 
 // subscriber returns a member that subscribes to a topic. A classic group may have lost its members since the

@@ -197,43 +197,43 @@ func (c *Checker) onGroups(n int, f *view.GroupCoordinatorState) {
 	// The comparisons delete what they find.
 	want.offsets, want.groups, want.consumerGroups = maps.Clone(want.offsets), maps.Clone(want.groups), maps.Clone(want.consumerGroups)
 	c.r.g9.Evaluated++
-	fail := func(group, why string) {
+	fail := func(group string, why *checks.Sentence) {
 		c.subject.group = group
 		c.r.g9.Fail(-1, c.now, p.where(f.End), "n%d, coordinator of %s in leader epoch %d, %s", c.id(n), p.name, f.Epoch, why)
 	}
 	c.noteCoordinator(n, p, f.Epoch)
 	c.checkForgotten(n, p, f.Epoch, &want)
-	if group, value, why := offsetsDiffer(&want, f.Offsets); why != "" {
+	if group, value, why := offsetsDiffer(&want, f.Offsets); why != nil {
 		c.subject.value = value
 		fail(group, why)
 		return
 	}
 	if f.Loaded {
-		if group, why := groupsDiffer(&want, f.Groups); why != "" {
+		if group, why := groupsDiffer(&want, f.Groups); why != nil {
 			fail(group, why)
 		}
 	}
 }
 
 // offsetsDiffer returns the first difference between the offsets of a coordinator and its log, with its group.
-func offsetsDiffer(want *groupsOf, got []view.CommittedOffset) (group string, v checks.Value, why string) {
+func offsetsDiffer(want *groupsOf, got []view.CommittedOffset) (group string, v checks.Value, why *checks.Sentence) {
 	for i := range got {
 		o := &got[i]
 		k := offsetKey{o.Group, bytes.NamedPartition{Topic: o.Topic, Partition: o.Partition}}
 		switch r := want.offsets[k]; {
 		case r == nil:
 			return o.Group, checks.Value{Name: "committed offset", Of: partitionName(o.Topic, o.Partition), Had: o.Offset, Want: -1, Record: -1},
-				fmt.Sprintf("has the committed offset %d of %s-%d for group %q, but its log has none", o.Offset, o.Topic, o.Partition, o.Group)
+				checks.Say("has the committed offset %d of %s-%d for group %q, but its log has none", o.Offset, o.Topic, o.Partition, o.Group)
 		case r.Offset != o.Offset || r.LeaderEpoch != o.LeaderEpoch:
-			return o.Group, checks.Value{Name: "committed offset", Of: partitionName(o.Topic, o.Partition), Had: o.Offset, Want: r.Offset, Record: r.RecordAt}, fmt.Sprintf("has the committed offset %d (leader epoch %d) of %s-%d for group %q, but its log has %d (leader epoch %d) in the record at offset %d",
+			return o.Group, checks.Value{Name: "committed offset", Of: partitionName(o.Topic, o.Partition), Had: o.Offset, Want: r.Offset, Record: r.RecordAt}, checks.Say("has the committed offset %d (leader epoch %d) of %s-%d for group %q, but its log has %d (leader epoch %d) in the record at offset %d",
 				o.Offset, o.LeaderEpoch, o.Topic, o.Partition, o.Group, r.Offset, r.LeaderEpoch, r.RecordAt)
 		case r.Metadata != o.Metadata || r.CommitMs != o.CommitMs:
 			return o.Group, checks.Value{Name: "commit time", Of: partitionName(o.Topic, o.Partition), Had: o.CommitMs, Want: r.CommitMs, Record: r.RecordAt},
-				fmt.Sprintf("has a committed offset of %s-%d for group %q from %d ms with the metadata %q, but its log has %d ms and %q in the record at offset %d",
+				checks.Say("has a committed offset of %s-%d for group %q from %d ms with the metadata %q, but its log has %d ms and %q in the record at offset %d",
 					o.Topic, o.Partition, o.Group, o.CommitMs, o.Metadata, r.CommitMs, r.Metadata, r.RecordAt)
 		case r.ExpireMs != o.ExpireMs:
 			return o.Group, checks.Value{Name: "expiration time", Of: partitionName(o.Topic, o.Partition), Had: o.ExpireMs, Want: r.ExpireMs, Record: r.RecordAt},
-				fmt.Sprintf("has a committed offset of %s-%d for group %q that expires at %d ms, but its log has %d ms", o.Topic, o.Partition, o.Group, o.ExpireMs, r.ExpireMs)
+				checks.Say("has a committed offset of %s-%d for group %q that expires at %d ms, but its log has %d ms", o.Topic, o.Partition, o.Group, o.ExpireMs, r.ExpireMs)
 		}
 		delete(want.offsets, k)
 	}
@@ -244,12 +244,12 @@ func offsetsDiffer(want *groupsOf, got []view.CommittedOffset) (group string, v 
 		}
 	}
 	if len(left) == 0 {
-		return "", v, ""
+		return "", v, nil
 	}
 	slices.SortStableFunc(left, offsetKey.compare)
 	r := want.offsets[left[0]]
 	return r.Group, checks.Value{Name: "committed offset", Of: partitionName(r.At.Topic, r.At.Partition), Had: -1, Want: r.Offset, Record: r.RecordAt},
-		fmt.Sprintf("does not have the committed offset %d of %s-%d for group %q, which is in its log at offset %d", r.Offset, r.At.Topic, r.At.Partition, r.Group, r.RecordAt)
+		checks.Say("does not have the committed offset %d of %s-%d for group %q, which is in its log at offset %d", r.Offset, r.At.Topic, r.At.Partition, r.Group, r.RecordAt)
 }
 
 func partitionName(topic string, partition int32) string {
@@ -258,11 +258,11 @@ func partitionName(topic string, partition int32) string {
 
 // groupsDiffer returns the first difference between the groups that a coordinator has loaded and
 // its log, with its group.
-func groupsDiffer(want *groupsOf, got []view.GroupState) (group, why string) {
+func groupsDiffer(want *groupsOf, got []view.GroupState) (group string, why *checks.Sentence) {
 	for i := range got {
 		g := &got[i]
 		if g.Epochs != nil {
-			if why := epochsDiffer(want.consumerGroups[g.ID], want.orphans[g.ID], g); why != "" {
+			if why := epochsDiffer(want.consumerGroups[g.ID], want.orphans[g.ID], g); why != nil {
 				return g.ID, why
 			}
 			delete(want.consumerGroups, g.ID)
@@ -271,27 +271,27 @@ func groupsDiffer(want *groupsOf, got []view.GroupState) (group, why string) {
 		r := want.groups[g.ID]
 		if r == nil {
 			if g.Generation > 0 || len(g.Members) > 0 { // else it has nothing but offsets
-				return g.ID, fmt.Sprintf("has loaded generation %d of group %q, but its log does not have the group", g.Generation, g.ID)
+				return g.ID, checks.Say("has loaded generation %d of group %q, but its log does not have the group", g.Generation, g.ID)
 			}
 			continue
 		}
 		ids := loadedOrder(r)
 		if g.Generation != r.Generation || g.Leader != r.Leader || !slices.Equal(g.Members, ids) {
-			return g.ID, fmt.Sprintf("has loaded group %q with generation %d, leader %q and members %q, but its log has generation %d, leader %q and members %q at offset %d",
+			return g.ID, checks.Say("has loaded group %q with generation %d, leader %q and members %q, but its log has generation %d, leader %q and members %q at offset %d",
 				g.ID, g.Generation, g.Leader, g.Members, r.Generation, r.Leader, ids, r.RecordAt)
 		}
-		if why := classicDetailsDiffer(r, g); why != "" {
+		if why := classicDetailsDiffer(r, g); why != nil {
 			return g.ID, why
 		}
 		delete(want.groups, g.ID)
 	}
 	for _, id := range slices.Sorted(maps.Keys(want.groups)) {
-		return id, fmt.Sprintf("does not have group %q, whose generation %d is in its log at offset %d", id, want.groups[id].Generation, want.groups[id].RecordAt)
+		return id, checks.Say("does not have group %q, whose generation %d is in its log at offset %d", id, want.groups[id].Generation, want.groups[id].RecordAt)
 	}
 	for _, id := range slices.Sorted(maps.Keys(want.consumerGroups)) {
-		return id, fmt.Sprintf("does not have group %q, whose epoch %d is in its log", id, want.consumerGroups[id].groupEpoch())
+		return id, checks.Say("does not have group %q, whose epoch %d is in its log", id, want.consumerGroups[id].groupEpoch())
 	}
-	return "", ""
+	return "", nil
 }
 
 // loadedOrder returns the members in the order in which a coordinator has them after it has loaded
@@ -307,9 +307,9 @@ func loadedOrder(r *bytes.GroupRecord) []string {
 }
 
 // epochsDiffer compares a loaded consumer group with its records. It may have any of its orphans in addition.
-func epochsDiffer(want *consumerGroup, orphans memberRecords, got *view.GroupState) string {
+func epochsDiffer(want *consumerGroup, orphans memberRecords, got *view.GroupState) *checks.Sentence {
 	if want == nil && orphans == nil {
-		return fmt.Sprintf("has loaded epoch %d of group %q, but its log does not have the group", got.Generation, got.ID)
+		return checks.Say("has loaded epoch %d of group %q, but its log does not have the group", got.Generation, got.ID)
 	}
 	want = cmp.Or(want, &consumerGroup{})
 	loaded, stored := map[string]int32{}, maps.Clone(want.members)
@@ -323,8 +323,8 @@ func epochsDiffer(want *consumerGroup, orphans memberRecords, got *view.GroupSta
 	if want.groupEpoch() == got.Generation && maps.Equal(loaded, stored) {
 		return consumerDetailsDiffer(want, got)
 	}
-	return fmt.Sprintf("has loaded group %q with epoch %d and members %q in epochs %d, but its log has epoch %d and members in epochs %v",
-		got.ID, got.Generation, got.Members, got.Epochs, want.groupEpoch(), want.members)
+	return checks.Say("has loaded group %q with epoch %d and members %q in epochs %s, but its log has epoch %d and members in epochs %v",
+		got.ID, got.Generation, got.Members, fmt.Sprint(got.Epochs), want.groupEpoch(), want.members)
 }
 
 // onGeneration checks G1 for a committed generation of a classic group: a partition has one owner,

@@ -159,7 +159,7 @@ func TestCompactionMayRemoveAnOffsetForOneWhoseMarkerWasLost(t *testing.T) {
 		g.lossy = lossy
 		g.offsets[k] = &bytes.GroupRecord{Group: "g", IsOffset: true, Offset: 2, RecordAt: 3}
 		g.pending[5] = map[offsetKey]*bytes.GroupRecord{k: {Group: "g", IsOffset: true, Offset: 4, RecordAt: 7}}
-		if _, _, why := offsetsDiffer(&g, nil); (why == "") != lossy {
+		if _, _, why := offsetsDiffer(&g, nil); (why == nil) != lossy {
 			t.Errorf("an era has ended: %v; a coordinator without the offset %q", lossy, why)
 		}
 	}

@@ -1,9 +1,9 @@
 package invariant
 
 import (
-	"fmt"
 	"slices"
 
+	"trial/checks"
 	"trial/engine/kafka/view"
 )
 
@@ -81,7 +81,7 @@ func (c *Checker) advanced(n int, p *partition, r *replica, f *view.HWMoved) {
 	}
 	for i := range p.reps {
 		if i != n && c.incomplete(p, i) {
-			c.failComplete(p, i, fmt.Sprintf("n%d moved the high watermark", c.id(n)))
+			c.failComplete(p, i, checks.Say("n%d moved the high watermark", c.id(n)))
 		}
 	}
 }

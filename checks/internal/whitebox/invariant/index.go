@@ -3,6 +3,7 @@ package invariant
 import (
 	"fmt"
 
+	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
 )
@@ -22,13 +23,13 @@ func (c *Checker) checkPosition(n int, p *partition, f *view.FetchServed) {
 		return // a copy on another volume already has the name of the log, which the engine still reads
 	}
 	c.r.w20.Evaluated++
-	why := "no segment has this offset"
+	why := checks.Words("no segment has this offset")
 	for _, swapped := range []bool{false, true} {
 		s, ok := bytes.SegmentAt(c.disk, c.id(n), p.name, f.From, swapped)
 		if !ok {
 			continue
 		}
-		if why = whyWrong(&s, f); why == "" {
+		if why = whyWrong(&s, f); why == nil {
 			return
 		}
 	}
@@ -38,7 +39,7 @@ func (c *Checker) checkPosition(n int, p *partition, f *view.FetchServed) {
 
 // whyWrong returns why the records of a fetch response are not where the engine found them in a
 // segment; "" if they are.
-func whyWrong(s *bytes.Segment, f *view.FetchServed) string {
+func whyWrong(s *bytes.Segment, f *view.FetchServed) *checks.Sentence {
 	first, next := bytes.Header{Base: -1}, int64(-1) // next is the offset after the last batch of the response
 	bytes.Headers(s.Data, func(h bytes.Header) bool {
 		if first.Base < 0 && h.Last >= f.Asked {
@@ -51,13 +52,13 @@ func whyWrong(s *bytes.Segment, f *view.FetchServed) string {
 	})
 	switch {
 	case first.Base < 0:
-		return fmt.Sprintf("%s has no batch at or above the requested offset", s.Path)
+		return checks.Say("%s has no batch at or above the requested offset", s.Path)
 	case first.Base != f.From || int64(first.Pos) != f.Pos:
-		return fmt.Sprintf("in %s the requested offset is in the batch [%d,%d] at byte %d", s.Path, first.Base, first.Last, first.Pos)
+		return checks.Say("in %s the requested offset is in the batch [%d,%d] at byte %d", s.Path, first.Base, first.Last, first.Pos)
 	case next != f.End:
-		return fmt.Sprintf("in %s the next offset after these bytes is %d (-1: no batch ends there)", s.Path, next)
+		return checks.Say("in %s the next offset after these bytes is %d (-1: no batch ends there)", s.Path, next)
 	}
-	return ""
+	return nil
 }
 
 // onOffsetFound checks W20 for a query by timestamp: a scan of all records finds the same record.
@@ -101,7 +102,7 @@ func (c *Checker) checkVisible(n int, p *partition, f *view.OffsetFound) {
 	}
 	if f.Offset >= max(limit, r.start) {
 		c.r.w6.Fail(-1, c.now, p.where(f.Offset), "n%d returned offset %d of %s to a %s consumer that searched for a timestamp, but the %s is %d",
-			c.id(n), f.Offset, p.name, f.Isolation, name, limit)
+			c.id(n), f.Offset, p.name, checks.Words(f.Isolation), checks.Words(name), limit)
 	}
 }
 

@@ -1,6 +1,9 @@
 package invariant
 
-import "trial/engine/kafka/view"
+import (
+	"trial/checks"
+	"trial/engine/kafka/view"
+)
 
 // completedTxn is a completed transaction.
 type completedTxn struct {
@@ -102,8 +105,8 @@ func (c *Checker) servedCommitted(n int, p *partition, r *replica, f *view.Fetch
 		}
 		c.r.t6.Evaluated++
 		if !f.Lists(t.producer, t.first) {
-			c.r.t6.Fail(-1, c.now, p.where(t.first), "n%d returned records of %s from offset %d to %d to a read_committed consumer, but the response does not list the aborted transaction of producer id %d from offset %d to its marker at offset %d",
-				c.id(n), p.name, f.From, f.End, t.producer, t.first, t.last)
+			c.r.t6.Fail(-1, c.now, p.where(t.first), "n%d returned records of %s from offset %d to %d to %v, but the response does not list the aborted transaction of %v from offset %d to its marker at offset %d",
+				c.id(n), p.name, f.From, f.End, checks.Reader{}, checks.ProducerID(t.producer), t.first, t.last)
 			return
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
@@ -88,7 +89,7 @@ func (c *Checker) OnMemberLeft(now clock.Instant, f *history.MemberLeft) {
 	}
 	c.r.g11.Evaluated++
 	if m := c.member(f.Group, f.ID); m.removed == 0 || m.removed < f.Since {
-		c.failAs(subject{group: f.Group}, c.r.g11, "member %q of group %q was closed without an error, but no coordinator has removed it since %v, when its client began to close it", f.ID, f.Group, f.Since)
+		c.failAs(subject{group: f.Group}, c.r.g11, "%v of group %q was closed without an error, but no coordinator has removed it since %v, when its client began to close it", checks.Member(f.ID), f.Group, f.Since)
 	}
 }
 
@@ -107,7 +108,7 @@ func (c *Checker) OnMemberExpelled(now clock.Instant, f *history.MemberExpelled)
 	}
 	g, phase := c.groupOn(m.by, f.Group), c.phaseOn(m.by, f.Group)
 	if phase != nil && phase.name == phaseStable && phase.since <= since && g.generation == f.Generation && slices.Contains(g.members, f.ID) {
-		c.failAs(subject{node: c.id(m.by), group: f.Group}, c.r.g11, "member %q of group %q dropped its partitions of generation %d, but its coordinator n%d has had it in this generation since %v",
-			f.ID, f.Group, f.Generation, c.id(m.by), phase.since)
+		c.failAs(subject{node: c.id(m.by), group: f.Group}, c.r.g11, "%v of group %q dropped its partitions of generation %d, but its coordinator n%d has had it in this generation since %v",
+			checks.Member(f.ID), f.Group, f.Generation, c.id(m.by), phase.since)
 	}
 }

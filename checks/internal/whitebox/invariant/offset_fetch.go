@@ -1,8 +1,6 @@
 package invariant
 
 import (
-	"fmt"
-
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
@@ -19,7 +17,7 @@ func (c *Checker) onOffsetFetch(n int, f *view.GroupOffsetsFetched) {
 	c.r.g9.Evaluated++
 	for i := range f.Offsets {
 		o := &f.Offsets[i]
-		if why := log.whyWrongOffset(f, o); why != "" {
+		if why := log.whyWrongOffset(f, o); why != nil {
 			c.r.g9.Fail(-1, c.now, p.where(f.End), "n%d, coordinator of %s in leader epoch %d, returned %s for %s-%d to a client of group %q, %s",
 				c.id(n), p.name, f.Epoch, showOffset(o), o.Topic, o.Partition, f.Group, why)
 			return
@@ -49,18 +47,18 @@ func (c *Checker) noteLaggingOffsets(n int, f *view.GroupOffsetsFetched) {
 	}
 }
 
-func showOffset(o *view.FetchedOffset) string {
+func showOffset(o *view.FetchedOffset) *checks.Sentence {
 	switch {
 	case o.Unstable:
-		return "UNSTABLE_OFFSET_COMMIT"
+		return checks.Say("UNSTABLE_OFFSET_COMMIT")
 	case o.Offset < 0:
-		return "no offset"
+		return checks.Say("no offset")
 	}
-	return fmt.Sprintf("offset %d", o.Offset)
+	return checks.Say("offset %d", o.Offset)
 }
 
 // whyWrongOffset returns what is wrong with an offset in the response; "" if it is right.
-func (g *groupsOf) whyWrongOffset(f *view.GroupOffsetsFetched, o *view.FetchedOffset) string {
+func (g *groupsOf) whyWrongOffset(f *view.GroupOffsetsFetched, o *view.FetchedOffset) *checks.Sentence {
 	k := offsetKey{f.Group, bytes.NamedPartition{Topic: o.Topic, Partition: o.Partition}}
 	var open *bytes.GroupRecord
 	for _, of := range g.pending { // unordered: the earliest of all
@@ -71,23 +69,23 @@ func (g *groupsOf) whyWrongOffset(f *view.GroupOffsetsFetched, o *view.FetchedOf
 	now := g.offsets[k]
 	switch {
 	case o.Unstable && open == nil:
-		return "but no open transaction has an offset commit for the partition"
+		return checks.Say("but no open transaction has an offset commit for the partition")
 	case o.Unstable:
 	case f.Stable && open != nil:
-		return fmt.Sprintf("but the transaction that commits offset %d, in the log at offset %d, is still open", open.Offset, open.RecordAt)
+		return checks.Say("but the transaction that commits offset %d, in the log at offset %d, is still open", open.Offset, open.RecordAt)
 	case now == nil && o.Offset >= 0:
-		return "but its log has no committed offset"
+		return checks.Say("but its log has no committed offset")
 	case now != nil && differentTopics(now.TopicID, o.ID):
 		if o.Offset >= 0 {
 			return ofAnotherTopic(now)
 		}
 	// A response without an offset is right if compaction may have removed the offset.
 	case now != nil && now.Offset != o.Offset && (o.Offset >= 0 || !g.cleaned(k)):
-		return fmt.Sprintf("but its log has committed offset %d in the record at offset %d", now.Offset, now.RecordAt)
+		return checks.Say("but its log has committed offset %d in the record at offset %d", now.Offset, now.RecordAt)
 	case now != nil && o.Offset >= 0 && (now.LeaderEpoch != o.LeaderEpoch || now.Metadata != o.Metadata):
-		return fmt.Sprintf("with leader epoch %d and metadata %q, but its log has leader epoch %d and metadata %q in the record at offset %d", o.LeaderEpoch, o.Metadata, now.LeaderEpoch, now.Metadata, now.RecordAt)
+		return checks.Say("with leader epoch %d and metadata %q, but its log has leader epoch %d and metadata %q in the record at offset %d", o.LeaderEpoch, o.Metadata, now.LeaderEpoch, now.Metadata, now.RecordAt)
 	}
-	return ""
+	return nil
 }
 
 // onConfirmed checks G9 for offsets and assignments that a coordinator confirms to clients: they are
@@ -100,6 +98,6 @@ func (c *Checker) onConfirmed(n int, f *view.GroupWriteConfirmed) {
 	c.r.g9.Evaluated++
 	if hw := p.rep(n).ledHW; hw < f.End {
 		c.r.g9.Fail(-1, c.now, p.where(hw), "n%d, coordinator of %s in leader epoch %d, confirmed %s of group %q to a client, but the records end at offset %d and the high watermark is only %d",
-			c.id(n), p.name, f.Epoch, f.What, f.Group, f.End, hw)
+			c.id(n), p.name, f.Epoch, checks.Words(f.What), f.Group, f.End, hw)
 	}
 }

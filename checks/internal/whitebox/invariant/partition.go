@@ -1,7 +1,6 @@
 package invariant
 
 import (
-	"fmt"
 	"slices"
 
 	"trial/checks"
@@ -205,11 +204,11 @@ func (p *partition) memberOf(id int32) string {
 }
 
 // span names the records from the first to the last offset.
-func span(first, last int64) string {
+func span(first, last int64) *checks.Sentence {
 	if first == last {
-		return fmt.Sprintf("at offset %d", first)
+		return checks.Say("at offset %d", first)
 	}
-	return fmt.Sprintf("%d to %d", first, last)
+	return checks.Say("%d to %d", first, last)
 }
 
 // checkComplete checks W3 for one replica: a member of ISR or ELR has all committed records. Exceptions:
@@ -217,7 +216,7 @@ func span(first, last int64) string {
 // N).
 func (c *Checker) checkComplete(p *partition, n int, when string) {
 	if c.incomplete(p, n) {
-		c.failComplete(p, n, when)
+		c.failComplete(p, n, checks.Words(when))
 	}
 }
 
@@ -237,9 +236,9 @@ func (c *Checker) incomplete(p *partition, n int) bool {
 	return r.match < p.trueHW && !c.f.Excuse(c.whyLagging(p, n), "W3")
 }
 
-func (c *Checker) failComplete(p *partition, n int, when string) {
+func (c *Checker) failComplete(p *partition, n int, when *checks.Sentence) {
 	from := p.reps[n].match
 	c.r.w3.Fail(-1, c.now, p.where(from),
 		"n%d is in the %s of %s (partition epoch %d), but it lacks the committed records %s after %s",
-		c.id(n), p.memberOf(c.id(n)), p.name, p.reg.partitionEpoch, span(from, p.trueHW-1), when)
+		c.id(n), checks.Words(p.memberOf(c.id(n))), p.name, p.reg.partitionEpoch, span(from, p.trueHW-1), when)
 }

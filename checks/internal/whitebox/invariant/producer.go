@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
+	"trial/internal/data/xslices"
 )
 
 // recentBatches is the number of recent batches of each producer in the producer state
@@ -132,7 +134,7 @@ func (c *Checker) onProducers(n int, f *view.ProducerStates) {
 	c.r.w16.Evaluated++
 	fail := func(id int64, format string, args ...any) {
 		c.r.w16.Fail(-1, c.now, p.where(f.End), "producer id %d in %s: n%d, with log end offset %d, has %s",
-			id, p.name, c.id(n), f.End, fmt.Sprintf(format, args...))
+			id, p.name, c.id(n), f.End, checks.Say(format, args...))
 		r.producers = reportedState(f, m.complete) // continue with the state of the engine
 	}
 	seen := 0
@@ -205,26 +207,21 @@ func reportedState(f *view.ProducerStates, complete bool) *producerState {
 	return m
 }
 
-func inTxn(first int64, coordinator int32) string {
+func inTxn(first int64, coordinator int32) *checks.Sentence {
 	if first < 0 {
-		return fmt.Sprintf("no open transaction and coordinator epoch %d", coordinator)
+		return checks.Say("no open transaction and coordinator epoch %d", coordinator)
 	}
-	return fmt.Sprintf("an open transaction from offset %d on and coordinator epoch %d", first, coordinator)
+	return checks.Say("an open transaction from offset %d on and coordinator epoch %d", first, coordinator)
 }
 
-func spans(epoch int16, list []view.ProducerSpan) string {
-	s := fmt.Sprintf("producer epoch %d", epoch)
+func spans(epoch int16, list []view.ProducerSpan) *checks.Sentence {
 	if len(list) == 0 {
-		return s + " without sequence numbers"
+		return checks.Say("producer epoch %d without sequence numbers", epoch)
 	}
-	s += " with the sequence numbers"
-	for i, b := range list {
-		if i > 0 {
-			s += ","
-		}
-		s += fmt.Sprintf(" %d to %d at offset %d", b.FirstSeq, b.LastSeq, b.Base)
-	}
-	return s
+	batches := xslices.Map(list, func(b view.ProducerSpan) string {
+		return fmt.Sprintf("%d to %d at offset %d", b.FirstSeq, b.LastSeq, b.Base)
+	})
+	return checks.Say("producer epoch %d with the sequence numbers %s", epoch, strings.Join(batches, ", "))
 }
 
 // onExpired checks W16: a producer is removed only after producer.id.expiration.ms, and not while
@@ -236,11 +233,11 @@ func (c *Checker) onExpired(n int, f *view.ProducersExpired) {
 		c.r.w16.Evaluated++
 		if m != nil && m.byID[id] != nil && !f.Appending {
 			if m.byID[id].txnFirst >= 0 {
-				c.r.w16.Fail(-1, c.now, p.where(m.byID[id].txnFirst), "n%d removed the state of producer id %d in %s, but the producer has an open transaction from offset %d on", c.id(n), id, p.name, m.byID[id].txnFirst)
+				c.r.w16.Fail(-1, c.now, p.where(m.byID[id].txnFirst), "n%d removed the state of %v in %s, but the producer has an open transaction from offset %d on", c.id(n), checks.ProducerID(id), p.name, m.byID[id].txnFirst)
 			}
 			if last := m.byID[id].lastMs; f.NowMs-last < f.AfterMs {
-				c.r.w16.Fail(-1, c.now, p.where(0), "n%d removed the state of producer id %d in %s %d ms after its last batch or marker, but producer.id.expiration.ms is %d",
-					c.id(n), id, p.name, f.NowMs-last, f.AfterMs)
+				c.r.w16.Fail(-1, c.now, p.where(0), "n%d removed the state of %v in %s %d ms after its last batch or marker, but producer.id.expiration.ms is %d",
+					c.id(n), checks.ProducerID(id), p.name, f.NowMs-last, f.AfterMs)
 			}
 		}
 		if m != nil {
@@ -270,15 +267,15 @@ func (c *Checker) checkSequence(n int, p *partition, m *producerState, f *view.A
 	c.r.w16.Evaluated++
 	switch {
 	case f.Producer.Epoch < was.epoch:
-		c.r.w16.Fail(-1, c.now, p.where(f.Base), "n%d appended to %s at offset %d a batch of producer id %d with producer epoch %d, but the log already has producer epoch %d",
-			c.id(n), p.name, f.Base, f.Producer.ID, f.Producer.Epoch, was.epoch)
+		c.r.w16.Fail(-1, c.now, p.where(f.Base), "n%d appended to %s at offset %d a batch of %v with producer epoch %d, but the log already has producer epoch %d",
+			c.id(n), p.name, f.Base, checks.ProducerID(f.Producer.ID), f.Producer.Epoch, was.epoch)
 	case f.Producer.First < 0 && f.Producer.Transactional: // offsets of a transaction: the coordinator writes them without sequence numbers (AppendOrigin.COORDINATOR)
 	case f.Producer.Epoch > was.epoch && f.Producer.First != 0:
-		c.r.w16.Fail(-1, c.now, p.where(f.Base), "n%d appended to %s at offset %d a batch of producer id %d that starts producer epoch %d with sequence number %d instead of 0",
-			c.id(n), p.name, f.Base, f.Producer.ID, f.Producer.Epoch, f.Producer.First)
+		c.r.w16.Fail(-1, c.now, p.where(f.Base), "n%d appended to %s at offset %d a batch of %v that starts producer epoch %d with sequence number %d instead of 0",
+			c.id(n), p.name, f.Base, checks.ProducerID(f.Producer.ID), f.Producer.Epoch, f.Producer.First)
 	case f.Producer.Epoch == was.epoch && f.Producer.First != was.next():
-		c.r.w16.Fail(-1, c.now, p.where(f.Base), "n%d appended to %s at offset %d a batch of producer id %d (producer epoch %d) with sequence numbers %d to %d, but the next sequence number is %d",
-			c.id(n), p.name, f.Base, f.Producer.ID, f.Producer.Epoch, f.Producer.First, f.Producer.Last, was.next())
+		c.r.w16.Fail(-1, c.now, p.where(f.Base), "n%d appended to %s at offset %d a batch of %v with %v, but the next sequence number is %d",
+			c.id(n), p.name, f.Base, checks.Producer{ID: f.Producer.ID, Epoch: f.Producer.Epoch}, checks.Sequences{First: f.Producer.First, Last: f.Producer.Last}, was.next())
 	}
 }
 
@@ -292,8 +289,8 @@ func (c *Checker) checkFirstSequence(n int, p *partition, f *view.Appended) {
 	}
 	c.r.w16.Evaluated++
 	if f.Producer.First != 0 && !slices.Contains(c.cfg.FirstSequences, f.Producer.First) && !c.wroteToNamesake(p, f.Producer.ID) {
-		c.r.w16.Fail(-1, c.now, p.where(f.Base), "n%d appended to %s at offset %d a batch of producer id %d (producer epoch %d) with sequence numbers %d to %d, but the log has no earlier batch of this producer",
-			c.id(n), p.name, f.Base, f.Producer.ID, f.Producer.Epoch, f.Producer.First, f.Producer.Last)
+		c.r.w16.Fail(-1, c.now, p.where(f.Base), "n%d appended to %s at offset %d a batch of %v with %v, but the log has no earlier batch of this producer",
+			c.id(n), p.name, f.Base, checks.Producer{ID: f.Producer.ID, Epoch: f.Producer.Epoch}, checks.Sequences{First: f.Producer.First, Last: f.Producer.Last})
 	}
 }
 
@@ -307,8 +304,8 @@ func (c *Checker) onRefused(n int, f *view.AppendRefused) {
 	}
 	c.r.w16.Evaluated++
 	fail := func(why string) {
-		c.r.w16.Fail(-1, c.now, p.where(p.rep(n).end), "n%d rejected the sequence numbers %d to %d of producer id %d (producer epoch %d) for %s, but %s",
-			c.id(n), f.Producer.First, f.Producer.Last, f.Producer.ID, f.Producer.Epoch, p.name, why)
+		c.r.w16.Fail(-1, c.now, p.where(p.rep(n).end), "n%d rejected the %v of %v for %s, but %s",
+			c.id(n), checks.Sequences{First: f.Producer.First, Last: f.Producer.Last}, checks.Producer{ID: f.Producer.ID, Epoch: f.Producer.Epoch}, p.name, checks.Words(why))
 	}
 	was := m.byID[f.Producer.ID]
 	switch {
@@ -349,8 +346,8 @@ func (c *Checker) onDuplicate(n int, f *view.AppendDuplicate) {
 		}
 	}
 	c.r.w16.Fail(-1, c.now, p.where(f.Base),
-		"n%d treated the sequence numbers %d to %d of producer id %d (producer epoch %d) as a duplicate of %s [%d,%d], but its log does not have this batch there",
-		c.id(n), f.Producer.First, f.Producer.Last, f.Producer.ID, f.Producer.Epoch, p.name, f.Base, f.Last)
+		"n%d treated the %v of %v as a duplicate of %s [%d,%d], but its log does not have this batch there",
+		c.id(n), checks.Sequences{First: f.Producer.First, Last: f.Producer.Last}, checks.Producer{ID: f.Producer.ID, Epoch: f.Producer.Epoch}, p.name, f.Base, f.Last)
 }
 
 // wroteToNamesake reports whether a producer has a batch in a deleted partition with the name of p. A broker with old

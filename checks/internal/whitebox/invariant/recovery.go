@@ -333,9 +333,9 @@ func (c *Checker) compareRecovered(n int, l *logModel, r *replica, start int64, 
 	}
 }
 
-func limit(o int64) string {
+func limit(o int64) *checks.Sentence {
 	if o == never {
-		return "no records"
+		return checks.Say("no records")
 	}
-	return "only the records from offset " + itoa(o) + " on"
+	return checks.Say("only the records from offset %d on", o)
 }

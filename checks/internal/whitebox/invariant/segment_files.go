@@ -1,7 +1,6 @@
 package invariant
 
 import (
-	"fmt"
 	"path"
 	"slices"
 
@@ -42,14 +41,14 @@ func (c *Checker) onIndex(n int, f *StoredFile, index bytes.IndexFile) {
 	})
 	p.rep(n).indexed = checks.Range{From: index.Base, To: end}
 	c.r.w20.Evaluated++
-	why := ""
+	var why *checks.Sentence
 	switch {
 	case !whole:
-		why = "its last entry is incomplete"
+		why = checks.Say("its last entry is incomplete")
 	case len(entries) > 0:
-		why = fmt.Sprintf("no batch of the segment matches its entry %d for offset %d", entries[0].Value, entries[0].Last)
+		why = checks.Say("no batch of the segment matches its entry %d for offset %d", entries[0].Value, entries[0].Last)
 	case index.Suffix == bytes.TimeIndex && indexed != largest: // retention deletes a segment by the last entry
-		why = fmt.Sprintf("it ends at timestamp %d, and the segment has timestamp %d", indexed, largest)
+		why = checks.Say("it ends at timestamp %d, and the segment has timestamp %d", indexed, largest)
 	default:
 		return
 	}
@@ -75,20 +74,20 @@ func (c *Checker) checkTxnIndex(p *partition, f *StoredFile, segment checks.Rang
 		last := len(stored) - 1
 		// A fetch stops its search at an entry whose last stable offset is above its records (TransactionIndex.collectAbortedTxns).
 		if last < 0 || stored[last] != (bytes.AbortedTxn{Producer: t.producer, First: t.first, Marker: t.last, Stable: min(stored[last].Stable, m.stable(t.last+1))}) {
-			c.r.w20.Fail(-1, c.now, p.where(t.first), "n%d completed a segment, but %s has no right entry for the aborted transaction of producer id %d from offset %d to its marker at offset %d",
-				f.Node, name, t.producer, t.first, t.last)
+			c.r.w20.Fail(-1, c.now, p.where(t.first), "n%d completed a segment, but %s has no right entry for the aborted transaction of %v from offset %d to its marker at offset %d",
+				f.Node, name, checks.ProducerID(t.producer), t.first, t.last)
 			return
 		}
 		stored = stored[:last]
 	}
 	if len(stored) > 0 {
-		c.r.w20.Fail(-1, c.now, p.where(stored[0].First), "n%d completed a segment, but %s has a transaction of producer id %d from offset %d, which was not aborted in that segment",
-			f.Node, name, stored[0].Producer, stored[0].First)
+		c.r.w20.Fail(-1, c.now, p.where(stored[0].First), "n%d completed a segment, but %s has a transaction of %v from offset %d, which was not aborted in that segment",
+			f.Node, name, checks.ProducerID(stored[0].Producer), stored[0].First)
 	}
 }
 
 // checkEpochFile checks W19 for the leader epoch file. A restart takes the epochs of the records below an offset from it.
-func (c *Checker) checkEpochFile(n int, p *partition, f *StoredFile, below int64, claim string) {
+func (c *Checker) checkEpochFile(n int, p *partition, f *StoredFile, below int64, claim *checks.Sentence) {
 	r := p.rep(n)
 	if !r.open || !p.hostedOn(n, f.Volume) || p.cleaned != nil || r.corruptedBy.kind != 0 || r.wrongEpochs || r.partial || min(below, r.end) <= r.start {
 		return
@@ -105,7 +104,7 @@ func (c *Checker) checkEpochFile(n int, p *partition, f *StoredFile, below int64
 		}
 		if k < 0 || stored[k].Epoch != b.LeaderEpoch {
 			c.r.w19.Fail(-1, c.now, p.where(b.Base), "n%d %s, but its file %s does not have leader epoch %d at offset %d of %s: it has %v",
-				f.Node, claim, bytes.LeaderEpochs, b.LeaderEpoch, b.Base, p.name, stored)
+				f.Node, claim, checks.Words(bytes.LeaderEpochs), b.LeaderEpoch, b.Base, p.name, stored)
 			return
 		}
 	}

@@ -2,7 +2,6 @@ package invariant
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -25,7 +24,7 @@ func (c *Checker) onProducerSnapshot(n int, f *StoredFile, end int64) {
 		return
 	}
 	if i := slices.IndexFunc(list, func(s bytes.SnapshotProducer) bool { return max(s.Last, s.TxnFirst) >= end }); i >= 0 {
-		c.r.w27.Fail(-1, c.now, p.where(end), "the producer snapshot of n%d for %s at offset %d has a later batch of producer id %d", f.Node, p.name, end, list[i].ID)
+		c.r.w27.Fail(-1, c.now, p.where(end), "the producer snapshot of n%d for %s at offset %d has a later batch of %v", f.Node, p.name, end, checks.ProducerID(list[i].ID))
 		return
 	}
 	r := p.rep(n)
@@ -92,19 +91,19 @@ func (c *Checker) checkProducerSnapshot(n int, p *partition, end int64, list []b
 		if want.n > 0 {
 			last = want.spans[want.n-1]
 		}
-		why := ""
+		var why *checks.Sentence
 		switch i := slices.IndexFunc(list, func(s bytes.SnapshotProducer) bool { return s.ID == id }); {
 		case p.expired[id]:
 		case i < 0:
-			why = "no state"
+			why = checks.Say("no state")
 		case list[i].Epoch != want.epoch || list[i].LastSeq != last.LastSeq || list[i].Base != last.Base || list[i].Last != last.Last:
-			why = fmt.Sprintf("producer epoch %d and the last sequence number %d at offset %d", list[i].Epoch, list[i].LastSeq, list[i].Last)
+			why = checks.Say("producer epoch %d and the last sequence number %d at offset %d", list[i].Epoch, list[i].LastSeq, list[i].Last)
 		case !m.unknownMarker && (list[i].TxnFirst != want.txnFirst || list[i].CoordinatorEpoch != want.coordinator):
 			why = inTxn(list[i].TxnFirst, list[i].CoordinatorEpoch)
 		}
-		if why != "" {
-			c.r.w27.Fail(-1, c.now, p.where(end), "the producer snapshot of n%d for %s at offset %d has %s for producer id %d, but its log has %s, %s",
-				c.id(n), p.name, end, why, id, spans(want.epoch, want.batches()), inTxn(want.txnFirst, want.coordinator))
+		if why != nil {
+			c.r.w27.Fail(-1, c.now, p.where(end), "the producer snapshot of n%d for %s at offset %d has %s for %v, but its log has %s, %s",
+				c.id(n), p.name, end, why, checks.ProducerID(id), spans(want.epoch, want.batches()), inTxn(want.txnFirst, want.coordinator))
 			return
 		}
 	}
@@ -166,56 +165,56 @@ func (c *Checker) onMetadataSnapshot(f *StoredFile) {
 		return
 	}
 	i := c.meta.committedAt(end - 1)
-	var why string
+	var why *checks.Sentence
 	switch {
 	case end > c.meta.trueHW:
-		why = fmt.Sprintf("only the records below offset %d are committed", c.meta.trueHW)
+		why = checks.Say("only the records below offset %d are committed", c.meta.trueHW)
 	case i < c.meta.committed.Len() && c.meta.committed.At(i).Base < end && c.meta.committed.At(i).LeaderEpoch != epoch:
-		why = fmt.Sprintf("its last record is of epoch %d", c.meta.committed.At(i).LeaderEpoch)
+		why = checks.Say("its last record is of epoch %d", c.meta.committed.At(i).LeaderEpoch)
 	default:
 		why = cmp.Or(c.partitionsDiffer(&s, end), c.brokersDiffer(&s, end), c.configsDiffer(&s, end))
 	}
-	if why != "" {
+	if why != nil {
 		c.r.w27.Fail(-1, c.now, nil, "n%d stored the metadata snapshot %s, but %s", f.Node, f.Path, why)
 	}
 }
 
-func (c *Checker) partitionsDiffer(s *metadataSnapshot, end int64) string {
+func (c *Checker) partitionsDiffer(s *metadataSnapshot, end int64) *checks.Sentence {
 	for _, p := range c.parts {
 		got, there := s.partitions[p.key]
 		switch want := &p.reg; {
 		case want.offset >= end || !want.known && !want.removed:
 		case want.removed && there:
-			return fmt.Sprintf("it has %s, which was deleted at offset %d", p.name, want.offset)
+			return checks.Say("it has %s, which was deleted at offset %d", p.name, want.offset)
 		case want.removed:
 		case !there:
-			return "it does not have " + p.name
+			return checks.Say("it does not have %s", p.name)
 		case got.Leader != want.leader || got.LeaderEpoch != want.leaderEpoch || got.PartitionEpoch != want.partitionEpoch ||
 			!slices.Equal(got.Replicas, want.replicas) || !slices.Equal(got.ISR, want.isr) || !slices.Equal(got.ELR, want.elr):
 			const format = "leader %d, leader epoch %d, partition epoch %d, replicas %v, ISR %v and ELR %v"
-			return fmt.Sprintf("it has %s with "+format+", and the log has "+format, p.name, got.Leader, got.LeaderEpoch, got.PartitionEpoch, got.Replicas, got.ISR, got.ELR,
+			return checks.Say("it has %s with "+format+", and the log has "+format, p.name, got.Leader, got.LeaderEpoch, got.PartitionEpoch, got.Replicas, got.ISR, got.ELR,
 				want.leader, want.leaderEpoch, want.partitionEpoch, want.replicas, want.isr, want.elr)
 		}
 	}
-	return ""
+	return nil
 }
 
-func (c *Checker) brokersDiffer(s *metadataSnapshot, end int64) string {
+func (c *Checker) brokersDiffer(s *metadataSnapshot, end int64) *checks.Sentence {
 	for i := range c.nodes {
 		want := &c.nodes[i]
 		got, there := s.brokers[want.id]
 		if want.regOffset >= 0 && want.regOffset < end && (there != want.registered || there && (got.Epoch != want.epoch || got.Fenced != want.fenced || got.Stopping != want.stopping)) {
-			return fmt.Sprintf("its registration of n%d differs from that at offset %d of the log", want.id, want.regOffset)
+			return checks.Say("its registration of n%d differs from that at offset %d of the log", want.id, want.regOffset)
 		}
 	}
-	return ""
+	return nil
 }
 
-func (c *Checker) configsDiffer(s *metadataSnapshot, end int64) (why string) {
+func (c *Checker) configsDiffer(s *metadataSnapshot, end int64) (why *checks.Sentence) {
 	for k, versions := range c.configs { // unordered: the least text is returned
 		want := versions[len(versions)-1]
 		if got, there := s.configs[k]; want.offset < end && (there == want.removed || there && got != want.value) {
-			if text := fmt.Sprintf("its config %s of %q differs from that at offset %d of the log", k.name, k.resource, want.offset); why == "" || text < why {
+			if text := checks.Say("its config %s of %q differs from that at offset %d of the log", k.name, k.resource, want.offset); why == nil || text.String() < why.String() {
 				why = text
 			}
 		}

@@ -1,7 +1,6 @@
 package invariant
 
 import (
-	"fmt"
 	"slices"
 
 	"trial/checks"
@@ -142,7 +141,7 @@ func (c *Checker) onCleanShutdown(n int, f *StoredFile) {
 		if !r.open || !p.hostedOn(n, f.Volume) {
 			continue
 		}
-		c.checkTrusted(n, p, f, r.end, "marked its shutdown as clean")
+		c.checkTrusted(n, p, f, r.end, checks.Say("marked its shutdown as clean"))
 		if list := c.segments(n, p); len(list) > 0 && !c.nodes[n].diskFailed && max(list[0].Base, starts[p.name]) < r.start {
 			c.r.w23.Fail(-1, c.now, p.where(r.start), "n%d marked its shutdown as clean, but has not stored the log start offset %d of %s", f.Node, r.start, p.name)
 		}
@@ -169,7 +168,7 @@ func (c *Checker) onRecoveryPoints(n int, f *StoredFile) {
 		}
 		if old, ok := before[o.Dir]; !ok || old != o.Offset {
 			p.rep(n).checkPoint = true
-			c.checkTrusted(n, p, f, o.Offset, fmt.Sprintf("stored the recovery point %d", o.Offset))
+			c.checkTrusted(n, p, f, o.Offset, checks.Say("stored the recovery point %d", o.Offset))
 		}
 	}
 	c.nodes[n].points[f.Volume] = now
@@ -197,7 +196,7 @@ func (c *Checker) recoveryPoints(n int, volume int32) map[string]int64 {
 // checkTrusted checks W23: a power failure removes no record below the point up to which a restart trusts a log, because it
 // does not look for such losses. A recovery point above the log end is allowed until the next
 // append: the log may have been truncated since the file was begun (LogManager.truncateTo).
-func (c *Checker) checkTrusted(n int, p *partition, f *StoredFile, point int64, claim string) {
+func (c *Checker) checkTrusted(n int, p *partition, f *StoredFile, point int64, claim *checks.Sentence) {
 	if c.disk == nil {
 		return
 	}

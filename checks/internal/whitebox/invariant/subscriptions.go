@@ -3,6 +3,7 @@ package invariant
 import (
 	"slices"
 
+	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
 )
@@ -29,8 +30,8 @@ func (c *Checker) checkSubscribed(p *partition, r *bytes.ConsumerGroupRecord) {
 	c.subject.group = r.Group
 	for _, h := range current.Has {
 		if o := c.index[partKey{view.TopicID(h.Topic), h.Partition}]; o != nil && !slices.Contains(s.Topics, o.topic.Name) {
-			c.r.g2.Fail(-1, c.now, p.where(r.RecordAt), "group %q assigns %s to member %q in epoch %d, but the member does not subscribe to the topic",
-				r.Group, o.name, r.Member, current.Epoch)
+			c.r.g2.Fail(-1, c.now, p.where(r.RecordAt), "group %q assigns %s to %v in epoch %d, but the member does not subscribe to the topic",
+				r.Group, o.name, checks.Member(r.Member), current.Epoch)
 			return
 		}
 	}

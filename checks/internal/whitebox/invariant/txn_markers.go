@@ -68,11 +68,11 @@ func (c *Checker) onTxnBatch(p *partition, o *knownBatch) {
 	default:
 		t := &openTxn{first: o.Base, epoch: o.producer.Epoch}
 		p.txns.open[id] = t
-		if l, left := p.txns.left[id]; left && (o.LeaderEpoch < l.leaderEpoch || t.epoch <= l.epoch && c.whyHanging(p, id, t) != "") {
+		if l, left := p.txns.left[id]; left && (o.LeaderEpoch < l.leaderEpoch || t.epoch <= l.epoch && c.whyHanging(p, id, t) != nil) {
 			// The records were appended or verified before the partition lost its leader. So they belong to the
 			// transaction whose marker was omitted.
 			c.excuseOpen(p, id, t, weakness.MissingMarker)
-		} else if p.appendedUnverified(o) && c.whyHanging(p, id, t) != "" {
+		} else if p.appendedUnverified(o) && c.whyHanging(p, id, t) != nil {
 			c.excuseOpen(p, id, t, weakness.CompactedMarker)
 		} else if p.isComplete() && c.txnsComplete() {
 			c.checkOpened(p, id, t)
@@ -102,29 +102,29 @@ func (p *partition) appendedUnverified(o *knownBatch) bool {
 // it, and read_committed consumers wait forever.
 func (c *Checker) checkOpened(p *partition, id int64, o *openTxn) {
 	c.r.t4.Evaluated++
-	if why := c.whyHanging(p, id, o); why != "" {
+	if why := c.whyHanging(p, id, o); why != nil {
 		if d := c.doubted("T4", "", id); d != nil {
 			c.doubtRecords(p, o, d)
 			return
 		}
 		o.reported = true
-		c.r.t4.Fail(-1, c.now, p.where(o.first), "a transaction of producer id %d (producer epoch %d) is open in %s from offset %d on, but no coordinator will end it: %s",
-			id, o.epoch, p.name, o.first, why)
+		c.r.t4.Fail(-1, c.now, p.where(o.first), "a transaction of %v is open in %s from offset %d on, but no coordinator will end it: %s",
+			checks.Producer{ID: id, Epoch: o.epoch}, p.name, o.first, why)
 	}
 }
 
-func (c *Checker) whyHanging(p *partition, id int64, o *openTxn) string {
+func (c *Checker) whyHanging(p *partition, id int64, o *openTxn) *checks.Sentence {
 	switch t := c.txns.byProducer[id]; {
 	case t == nil:
-		return "no coordinator has this producer id"
+		return checks.Say("no coordinator has this producer id")
 	case t.ProducerID != id || t.State != bytes.TxnOngoing && !t.prepared() || !t.has(p):
-		return "the committed state of " + t.ID + " is (" + showTxn(&t.TxnState) + ")"
+		return checks.Say("the committed state of %s is (%v)", t.ID, showTxn(&t.TxnState))
 	case t.State == bytes.TxnOngoing && t.ProducerEpoch != o.epoch:
-		return "the coordinator has another transaction (" + showTxn(&t.TxnState) + ")"
+		return checks.Say("the coordinator has another transaction (%v)", showTxn(&t.TxnState))
 	case t.prepared() && p.txns.marked[id].order > t.decided && p.txns.marked[id].epoch >= t.ProducerEpoch: // else it repeats an earlier marker
-		return "the log already has the marker for (" + showTxn(&t.TxnState) + ")"
+		return checks.Say("the log already has the marker for (%v)", showTxn(&t.TxnState))
 	}
-	return ""
+	return nil
 }
 
 // checkContinued checks T4 for later records of a transaction. Records with another producer epoch
@@ -136,8 +136,8 @@ func (c *Checker) checkContinued(p *partition, o *knownBatch, t *openTxn) {
 	c.r.t4.Evaluated++
 	if o.producer.Epoch != t.epoch {
 		t.reported = true
-		c.r.t4.Fail(-1, c.now, p.where(o.Base), "producer id %d started another transaction (producer epoch %d) in %s, but its previous one (producer epoch %d) is still open from offset %d on, so one marker will end both",
-			o.producer.ID, o.producer.Epoch, p.name, t.epoch, t.first)
+		c.r.t4.Fail(-1, c.now, p.where(o.Base), "%v started another transaction (producer epoch %d) in %s, but its previous one (producer epoch %d) is still open from offset %d on, so one marker will end both",
+			checks.ProducerID(o.producer.ID), o.producer.Epoch, p.name, t.epoch, t.first)
 	}
 }
 
@@ -175,8 +175,8 @@ func (c *Checker) onMarker(p *partition, o *knownBatch) {
 		}
 	}
 	if was != nil && was.lacksRecords && m.Commit {
-		c.r.w12.Fail(-1, c.now, p.where(was.first), "the transaction of producer id %d that started in %s at offset %d was committed, but a leader has acknowledged a batch of it as a duplicate that the log does not have",
-			id, p.name, was.first)
+		c.r.w12.Fail(-1, c.now, p.where(was.first), "the transaction of %v that started in %s at offset %d was committed, but a leader has acknowledged a batch of it as a duplicate that the log does not have",
+			checks.ProducerID(id), p.name, was.first)
 	}
 	left, isLeft := p.txns.left[id]
 	delete(p.txns.left, id)
@@ -207,8 +207,8 @@ func (c *Checker) onMarker(p *partition, o *knownBatch) {
 			c.doubtRecords(p, was, d)
 			return
 		}
-		c.r.t6.Fail(-1, c.now, p.where(o.Base), "the %s marker of producer id %d (producer epoch %d, coordinator epoch %d) in %s "+format,
-			append([]any{what, id, o.producer.Epoch, m.CoordinatorEpoch, p.name}, args...)...)
+		c.r.t6.Fail(-1, c.now, p.where(o.Base), "the %s marker of %v (producer epoch %d, coordinator epoch %d) in %s "+format,
+			append([]any{checks.Words(what), checks.ProducerID(id), o.producer.Epoch, m.CoordinatorEpoch, p.name}, args...)...)
 	}
 	t := c.txns.byProducer[id]
 	// A leader whose log was moved or restarted knows nothing of a deleted marker. It may have lost its role by now.

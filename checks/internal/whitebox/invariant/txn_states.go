@@ -1,7 +1,6 @@
 package invariant
 
 import (
-	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -107,12 +106,12 @@ func stateName(s int8) string {
 	return txnStateNames[s]
 }
 
-func showTxn(t *bytes.TxnState) string {
+func showTxn(t *bytes.TxnState) *checks.Sentence {
 	id := itoa(t.ProducerID)
 	if t.NextID > 0 {
 		id += " and next producer id " + itoa(t.NextID)
 	}
-	return fmt.Sprintf("%s, producer id %s, producer epoch %d, partitions %v, started at %d ms, timeout %d ms", stateName(t.State), id, t.ProducerEpoch, t.Partitions, t.StartMs, t.TimeoutMs)
+	return checks.Say("%s, producer id %s, producer epoch %d, partitions %v, started at %d ms, timeout %d ms", checks.Words(stateName(t.State)), id, t.ProducerEpoch, t.Partitions, t.StartMs, t.TimeoutMs)
 }
 
 // onCommitted handles the batches that have just been committed in a partition, from an offset on.
@@ -147,7 +146,7 @@ func (c *Checker) onTxnState(p *partition, o *knownBatch, now *bytes.TxnState) {
 	}
 	c.subject.txn = now.ID
 	c.r.t9.Evaluated++
-	if why, keptEpoch := c.mayBecome(t, now); why != "" && c.doubted("T9", now.ID, -1) == nil {
+	if why, keptEpoch := c.mayBecome(t, now); why != nil && c.doubted("T9", now.ID, -1) == nil {
 		if keptEpoch {
 			c.subject.value = checks.Value{Name: "producer epoch", Of: stateName(now.State), Had: int64(now.ProducerEpoch), Want: int64(now.ProducerEpoch) + 1, Record: -1}
 			defer func() { c.subject.value = checks.Value{} }()
@@ -173,7 +172,7 @@ func (c *Checker) onTxnState(p *partition, o *knownBatch, now *bytes.TxnState) {
 
 // mayBecome returns why a state change of a transactional id is wrong; "" if it is allowed
 // (TransactionState.validPreviousStates, TransactionMetadata.completeTransitionTo).
-func (c *Checker) mayBecome(t *txnID, now *bytes.TxnState) (why string, keptEpoch bool) {
+func (c *Checker) mayBecome(t *txnID, now *bytes.TxnState) (why *checks.Sentence, keptEpoch bool) {
 	rest := t.State == bytes.TxnEmpty || t.State == bytes.TxnCompleteCommit || t.State == bytes.TxnCompleteAbort
 	allowed := rest
 	switch now.State {
@@ -190,25 +189,25 @@ func (c *Checker) mayBecome(t *txnID, now *bytes.TxnState) (why string, keptEpoc
 	other := c.txns.byProducer[now.ProducerID]
 	switch {
 	case !allowed:
-		return "Kafka has no such state change", false
+		return checks.Say("Kafka has no such state change"), false
 	case now.Removed:
 	case other != nil && other != t && other.ID != now.ID:
-		return fmt.Sprintf("the producer id belongs to %q", other.ID), false
+		return checks.Say("the producer id belongs to %q", other.ID), false
 	case t.ProducerID == now.ProducerID && now.ProducerEpoch < t.ProducerEpoch:
-		return "the producer epoch decreased", false
+		return checks.Say("the producer epoch decreased"), false
 	case t.ProducerID == now.ProducerID && int32(now.ProducerEpoch) > int32(t.ProducerEpoch)+1:
-		return "the producer epoch increased by more than 1", false
+		return checks.Say("the producer epoch increased by more than 1"), false
 	case t.ProducerID != now.ProducerID && other != nil:
-		return "the transactional id had this producer id before", false
+		return checks.Say("the transactional id had this producer id before"), false
 	case t.State == bytes.TxnOngoing && now.State == bytes.TxnOngoing && !includes(now.Partitions, t.Partitions),
 		t.State == bytes.TxnOngoing && now.State != bytes.TxnOngoing && !slices.Equal(now.Partitions, t.Partitions):
-		return "partitions are missing", false
+		return checks.Say("partitions are missing"), false
 	case t.State == bytes.TxnOngoing && isPrepared(now) && t.mustRenewEpoch(now) && now.ProducerEpoch == t.ProducerEpoch && now.ProducerEpoch < math.MaxInt16:
-		return "the producer epoch did not increase, so a late request can be added to the next transaction (KIP-890)", true
+		return checks.Say("the producer epoch did not increase, so a late request can be added to the next transaction (KIP-890)"), true
 	case t.timedOutMs > 0 && now.State == bytes.TxnPrepareAbort && now.UpdatedMs == t.timedOutMs && now.ProducerEpoch == t.ProducerEpoch && now.ProducerEpoch < math.MaxInt16:
-		return "the transaction was aborted after its timeout, but " + "the producer epoch did not increase, so the producer is not fenced", true
+		return checks.Say("the transaction was aborted after its timeout, but the producer epoch did not increase, so the producer is not fenced"), true
 	}
-	return "", false
+	return nil, false
 }
 
 func includes(set, some []bytes.NamedPartition) bool {
@@ -315,7 +314,7 @@ func (c *Checker) onTxns(n int, f *view.TxnCoordinatorState) {
 	fail := func(id, format string, args ...any) {
 		c.subject.txn = id
 		c.r.t9.Fail(-1, c.now, p.where(f.End), "transactional id %q: n%d, coordinator of %s in leader epoch %d, has %s",
-			id, c.id(n), p.name, f.Epoch, fmt.Sprintf(format, args...))
+			id, c.id(n), p.name, f.Epoch, checks.Say(format, args...))
 	}
 	for i := range f.Txns {
 		got := txnOf(&f.Txns[i])

@@ -59,7 +59,7 @@ func (c *Checker) onRequestWaits(n int, f *view.RequestWaits) {
 	if c.now > max(since, c.settled).Add(responseLimit+c.cfg.Timeouts.Retries+node.replicationWaits()+node.topicWait(f.API)) {
 		node.unanswered, node.waiting = since, 0
 		c.r.v13.Fail(-1, c.now, &checks.Subject{Node: node.id}, "n%d has not completed the %s request that arrived at %v, although the cluster has been settled since %v",
-			node.id, f.API, since, c.settled)
+			node.id, checks.Words(f.API), since, c.settled)
 	}
 }
 

@@ -3,6 +3,7 @@ package invariant
 import (
 	"slices"
 
+	"trial/checks"
 	"trial/engine/kafka/view"
 	"trial/internal/data/xslices"
 )
@@ -81,18 +82,19 @@ func (c *Checker) checkVoterChange(n int, r *replica, f *view.QuorumAppended) {
 		})
 	}
 	c.r.w14.Evaluated++
-	changes, why := missing(was.voters, f.Voters)+missing(f.Voters, was.voters), ""
+	changes := missing(was.voters, f.Voters) + missing(f.Voters, was.voters)
+	var why *checks.Sentence
 	last, inLog := batchAt(r.log, q.trueHW-1)
 	switch {
 	case changes == 0:
 	case changes > 1:
-		why = "this changes more than one voter"
+		why = checks.Say("this changes more than one voter")
 	case was.batch.Last >= q.trueHW:
-		why = "the change before it is not committed"
+		why = checks.Say("the change before it is not committed")
 	case inLog && last.LeaderEpoch < f.LeaderEpoch:
-		why = "it has committed no record of its own epoch"
+		why = checks.Say("it has committed no record of its own epoch")
 	}
-	if why != "" {
+	if why != nil {
 		c.r.w14.Fail(-1, c.now, q.where(f.Base), "n%d, leader of quorum epoch %d, changed the voters at offset %d, but %s", c.id(n), f.LeaderEpoch, f.Base, why)
 	}
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // FailureKind identifies failures with the same rule and situation: the rule that was violated first, and
-// its reason without nodes, partitions, offsets and other names that contain numbers.
+// the words of its reason, without nodes, partitions, offsets and other values.
 func FailureKind(r *run.Result) string {
 	switch {
 	case len(r.Violations) == 0:
@@ -15,5 +15,5 @@ func FailureKind(r *run.Result) string {
 	case r.Described():
 		return checks.RuleTitle(r.First()) + " (" + r.Violations[0].Kind() + ")"
 	}
-	return r.First() + " " + phrase.WithoutValues(r.Violations[0].Reason)
+	return r.First() + " " + r.Violations[0].Wording()
 }
