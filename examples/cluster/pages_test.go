@@ -21,8 +21,10 @@ func TestTheStartPageQuotesTheseTests(t *testing.T) {
 		t.Fatal("the page has no code")
 	}
 	for _, block := range blocks {
-		if !strings.Contains(code, block[1]) {
-			t.Errorf("no test has this code of the page:\n%s", block[1])
+		for part := range strings.SplitSeq(strings.TrimPrefix(block[1], "package kafkatest\n\n"), "\n\n") {
+			if !strings.Contains(code, part) {
+				t.Errorf("no test has this code of the page:\n%s", part)
+			}
 		}
 	}
 }

@@ -1,3 +1,3 @@
 // Package designs tests two designs for stateful consumers on simulated clients, each with a variant that fails. See
-// docs/guide/go-tests.md.
+// docs/guide/simulated-clients.md.
 package designs

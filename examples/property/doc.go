@@ -1,2 +1,2 @@
-// Package property has the examples of docs/guide/go-tests.md and seeds.md: one test with seeds, with rapid and with the fuzzer.
+// Package property runs one test with seeds, with rapid and with the fuzzer, and has a state machine. See docs/guide/seeds.md.
 package property

@@ -43,7 +43,7 @@
 // [Run] needs no client library and no second build. Use it to test cluster settings, or to prototype a service
 // ([Cluster.Service]) on simulated clients that behave like Kafka's Java clients; [Process] lists the differences. The
 // test function can also drive a [Producer], [GroupConsumer] or [ShareConsumer] directly, and inject faults with
-// [Cluster.Fault]. These options apply only to simulated clients:
+// [Cluster.Fault]. docs/guide/simulated-clients.md is the guide. These options apply only to simulated clients:
 //
 //   - producers: [Acks]
 //   - group consumers: [Earliest], [ReadCommitted], [ManualCommit], [ManualPoll], [NewProtocol], [StaticMember],

@@ -6,16 +6,11 @@ import (
 	"testing"
 )
 
-// docs/guide/go-tests.md shows parts of examples/services word by word.
-func TestThePageShowsTheService(t *testing.T) {
-	page := file(t, "../../docs/guide/go-tests.md")
-	for name, from := range map[string]string{"payments/service.go": "// Run charges", "payments/payments_test.go": "func Test", "register/register_test.go": "func linearizable"} {
-		text := file(t, "../../examples/services/"+name)
-		text, _, _ = strings.Cut(text, "var cfg")
-		text = strings.TrimSpace(text[strings.Index(text, from):])
-		if !strings.Contains(page, "\n"+text+"\n") {
-			t.Errorf("docs/guide/go-tests.md does not show this part of %s:\n%s", name, text)
-		}
+func TestThePageShowsTheTestOfTheService(t *testing.T) {
+	text := file(t, "../../examples/services/payments/payments_test.go")
+	text = strings.TrimSpace(text[strings.Index(text, "func Test"):])
+	if !strings.Contains(file(t, "../../docs/guide/go-tests.md"), "\n"+text+"\n") {
+		t.Errorf("docs/guide/go-tests.md does not show this test:\n%s", text)
 	}
 }
 

@@ -2,7 +2,6 @@ package evidence
 
 import (
 	"fmt"
-	"math"
 	"os"
 	"regexp"
 	"slices"
@@ -35,10 +34,7 @@ func number(t *testing.T, table, row, column string) float64 {
 // figures returns what the README must say, by the tables of the evidence.
 func figures(t *testing.T) []string {
 	minutes := func(command string) float64 { return number(t, "readme", command, "CPU seconds") / 60 }
-	pass := func(service string) float64 { return number(t, "programs", service, "fix passes") / 60 }
 	independent := func(what string) string { return cell(t, "independent", what, "result") }
-	small := []float64{pass("Go"), pass("Python"), number(t, "mistakes", "fastest", "fix passes") / 60, number(t, "mistakes", "slowest", "fix passes") / 60}
-	large := []float64{pass("Node"), pass("Java"), pass("Java with a share group"), pass("Kafka Streams"), pass("Spring Boot with PostgreSQL")}
 	return []string{
 		fmt.Sprintf("under faults, in about %.0f CPU minutes", minutes("the README's first command")),
 		fmt.Sprintf("unit tests, in about %.0f CPU minutes", minutes("the README's second command")),
@@ -47,8 +43,6 @@ func figures(t *testing.T) []string {
 		independent("application bugs found") + " application bugs",
 		independent("broker bugs found") + " broker bugs",
 		cell(t, "batch", "`simrun run`", "failing seeds, before any fix") + " fresh seeds",
-		fmt.Sprintf("[%.1f–%.0f CPU minutes]", slices.Min(small), math.Ceil(slices.Max(small))),
-		fmt.Sprintf("%.0f–%.0f for Node and the JVM", math.Floor(slices.Min(large)), math.Ceil(slices.Max(large))),
 	}
 }
 

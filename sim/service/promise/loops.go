@@ -21,7 +21,7 @@ import (
 // NoEndlessRedelivery is the guarantee that Loops checks in every run.
 const NoEndlessRedelivery Kind = "NoEndlessRedelivery"
 
-// The bounds of Loops; docs/guide/programs.md lists them. Correct services retry a record 10 or 20 times before they give it up, or
+// The bounds of Loops, in redeliveries of one record. Correct services retry a record 10 or 20 times before they give it up, or
 // seek back every 100 ms until a delayed record is due. So each bound is as low as its evidence of failed work allows.
 const (
 	mostEvictions = 2    // nobody plans to be evicted

@@ -22,7 +22,7 @@ func TestAReaderFollowsTheREADME(t *testing.T) {
 	r := reader.New(t)
 	r.Quick = true
 	r.HasBuilt(t, suite.Simrun(t))
-	r.Follow(t, suite.Path("README.md"))
+	r.FollowAfterREADME(t, "docs/guide/seeds.md", "docs/guide/simulated-clients.md")
 }
 
 func TestAReaderTestsTheirOwnSystem(t *testing.T) {

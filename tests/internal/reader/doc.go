@@ -1,8 +1,10 @@
 // Package reader does what the manual tells its reader. [RunCommands] runs the single commands of all pages. [Reader.Follow]
-// follows the README, a page of docs/start or docs/guide/own-system.md in one shell:
+// follows the README or another tutorial in one shell:
 //
 //	block                               what the test does
 //	after a text that ends "as `FILE`:" saves it as that file
+//	after "Add this to `FILE`:"         appends it to that file
+//	text that begins with "--- FAIL"    takes it as the output of the later sh lines that must fail
 //	diff                                changes the saved file that has the old lines; a line @@ separates two changes
 //	sh                                  runs each line. It must succeed, unless its remark begins with "# fails"
 //	console                             runs each line with "$ ", and compares the output that follows it

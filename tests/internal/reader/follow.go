@@ -20,7 +20,7 @@ import (
 // allTests is the only command of a page that does not run here. It is a step of .ci/run.
 const allTests = "go test ./..."
 
-// randomSeeds begins the command of the README that tries many fresh seeds.
+// randomSeeds begins the command of a page that tries many fresh seeds.
 const randomSeeds = "SIM_SEED=random SIM_RUNS=1000"
 
 const tryCommand = "simrun try "
@@ -45,6 +45,15 @@ var ofApplication = regexp.MustCompile("(?s)## Your own application.*?\n## ")
 // Follow does the steps of a page that begin in the clone. The commands with a report are the subtests failure, test, pass and quick.
 func (r *Reader) Follow(t *testing.T, file string) { r.follow(t, file, false) }
 
+// FollowAfterREADME follows the README, and then some pages that go on in its module.
+func (r *Reader) FollowAfterREADME(t *testing.T, pages ...string) {
+	r.Follow(t, suite.Path("README.md"))
+	r.expect(t, step{command: "cd ../kafkatest"})
+	for _, page := range pages {
+		r.Follow(t, suite.Path(page))
+	}
+}
+
 // follow does the steps of a page in that section, or else all others.
 func (r *Reader) follow(t *testing.T, file string, inApplication bool) {
 	page := string(trytest.Must(os.ReadFile(file)))
@@ -57,6 +66,9 @@ func (r *Reader) follow(t *testing.T, file string, inApplication bool) {
 	fresh, growth, updates := page, 0, os.Getenv("UPDATE_GOLDEN") != ""
 	for _, s := range stepsOf(selected) {
 		switch {
+		case s.appends:
+			name := filepath.Join(r.dir, s.file)
+			r.save(name, string(trytest.Must(os.ReadFile(name)))+"\n"+s.text)
 		case s.file != "":
 			r.save(filepath.Join(r.dir, s.file), s.text)
 		case s.command == "":

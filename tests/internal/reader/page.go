@@ -10,6 +10,7 @@ import (
 // step is a file to save, a change of such a file, or a command.
 type step struct {
 	file, text string // of a file
+	appends    bool   // the text goes at the end of the file
 	old, new   string // of a change
 	command    string
 	fails      bool
@@ -19,15 +20,18 @@ type step struct {
 
 var (
 	block   = regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```$")
-	savedAs = regexp.MustCompile("\\sas\\s`([^`]+)`:\\s*$")
+	savedAs = regexp.MustCompile("\\s(as|Add\\sthis\\sto)\\s`([^`]+)`:\\s*$")
 )
 
 func stepsOf(page string) (steps []step) {
+	shown := "" // the failure that a page has quoted before its command
 	for _, m := range block.FindAllStringSubmatchIndex(page, -1) {
 		language, text := page[m[2]:m[3]], page[m[4]:m[5]]
 		switch name := savedAs.FindStringSubmatch(page[:m[0]]); {
 		case name != nil:
-			steps = append(steps, step{file: name[1], text: text})
+			steps = append(steps, step{file: name[2], text: text, appends: name[1] != "as"})
+		case language == "text" && strings.HasPrefix(text, goFailure):
+			shown = text
 		case language == "diff":
 			for hunk := range strings.SplitSeq(text, "@@\n") {
 				steps = append(steps, changeOf(hunk))
@@ -35,7 +39,11 @@ func stepsOf(page string) (steps []step) {
 		case language == "sh":
 			for line := range strings.Lines(text) {
 				command, remark, _ := strings.Cut(line, "  # ")
-				steps = append(steps, step{command: strings.TrimSpace(command), fails: strings.HasPrefix(remark, "fails")})
+				s := step{command: strings.TrimSpace(command), fails: strings.HasPrefix(remark, "fails")}
+				if s.fails {
+					s.quote = shown
+				}
+				steps = append(steps, s)
 			}
 		case language == "console":
 			steps = append(steps, sessionOf(text, m[4])...)

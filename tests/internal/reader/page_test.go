@@ -17,6 +17,14 @@ func TestTheBlocksOfAPageBecomeSteps(t *testing.T) {
 	}
 }
 
+func TestAPageMayExtendAFileAndShowAFailureFirst(t *testing.T) {
+	page := "```text\n--- FAIL: TestA\n```\n\nAdd this\nto `a.go`:\n\n```go\nx\n```\n```sh\ngo vet\ngo test  # fails as shown\n```\n"
+	want := []step{{file: "a.go", text: "x\n", appends: true}, {command: "go vet"}, {command: "go test", fails: true, quote: "--- FAIL: TestA\n"}}
+	if got := stepsOf(page); !slices.Equal(got, want) {
+		t.Errorf("got\n%+v\nwant\n%+v", got, want)
+	}
+}
+
 func TestOnlyTheStablePartsOfAQuoteCount(t *testing.T) {
 	quote := "FAIL: once: rec-1 is lost\n  1.5s  kill app-1\n  right: wait\n    sent at a.py:3\nfound by: kill\n...\n"
 	output := "simrun: 1 round after 10s; busy\nFAIL: once: rec-2 is lost\n  right: wait more\n    sent at a.py:3\nfound by: stop\nreplay: x\n"

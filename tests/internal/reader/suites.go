@@ -48,7 +48,6 @@ var notRun = map[string]string{
 // benchmarks lists the commands without mutants that belong to Detection.
 var benchmarks = map[string]string{
 	"SIM_SEED=random SIM_RUNS=1000 go test ./examples/cluster -run AtLeastOnce$": "a thousand seeds",
-	"go test ./examples/property -fuzz Billing -fuzztime 1m":                     "it compiles every package again",
 }
 
 var (

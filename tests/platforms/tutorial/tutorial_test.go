@@ -3,8 +3,7 @@
 package tutorial
 
 import (
-	"path/filepath"
-	"strings"
+	"path"
 	"testing"
 
 	"trial/tests/internal/reader"
@@ -13,12 +12,11 @@ import (
 
 // -skip '//pass' leaves out the quoted passes, which take most of the time.
 func TestAReaderFollows(t *testing.T) {
-	pages, err := filepath.Glob(suite.Path("docs/start/*.md"))
-	if err != nil || len(pages) < 5 {
-		t.Fatalf("docs/start has only the pages %q: %v", pages, err)
-	}
-	for _, file := range append(pages, suite.Path("README.md"), suite.Path("docs/guide/own-system.md")) {
-		t.Run(strings.TrimSuffix(filepath.Base(file), ".md"), func(t *testing.T) { reader.New(t).Follow(t, file) })
+	t.Run("README", func(t *testing.T) {
+		reader.New(t).FollowAfterREADME(t, "docs/start/cluster.md", "docs/guide/seeds.md", "docs/guide/simulated-clients.md")
+	})
+	for _, page := range []string{"start/go", "start/java", "start/node", "start/python", "guide/own-system"} {
+		t.Run(path.Base(page), func(t *testing.T) { reader.New(t).Follow(t, suite.Path("docs/"+page+".md")) })
 	}
 	t.Run("application", reader.FollowWithApplication)
 }

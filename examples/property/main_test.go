@@ -5,7 +5,6 @@ import (
 	"flag"
 	"os"
 	"strconv"
-	"strings"
 	"testing"
 )
 
@@ -25,20 +24,4 @@ func TestMain(m *testing.M) {
 		}
 	}
 	os.Exit(m.Run())
-}
-
-func TestTheGuideQuotesTheExamples(t *testing.T) {
-	read := func(name string) string {
-		text, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return string(text)
-	}
-	_, code, _ := strings.Cut(read("billing_test.go"), ")\n\n")
-	for part := range strings.SplitSeq(code, "\n\n") {
-		if !strings.Contains(read("../../docs/guide/go-tests.md")+read("../../docs/guide/seeds.md"), part) {
-			t.Errorf("the guide does not show\n%s", part)
-		}
-	}
 }
