@@ -32,7 +32,7 @@ func OfLoss(x *ledger.Loss) Identity {
 	t.addSetting(x)
 	t.addLastAttempt(x)
 	first := firstStep(x)
-	id := Identity{Signs: []Sign{signOf(x, t)}, Step: first.step, Trail: t, Machine: cmp.Or(owner(x, t), first.machine, x.Work.Machine, t.Machine), InPipeline: x.InPipeline()}
+	id := Identity{Signs: []Sign{signOf(x, t)}, Step: first.step, Trail: t, Machine: cmp.Or(owner(x), first.machine, x.Work.Machine, t.Machine), InPipeline: x.InPipeline()}
 	if x.Handoff.ChangesService() && !t.Marked {
 		return ofRelay(x)
 	}
@@ -59,14 +59,14 @@ func ofRelay(x *ledger.Loss) Identity {
 }
 
 // owner returns the machine that a loss belongs to whichever step came first, or "".
-func owner(x *ledger.Loss, t Trail) string {
-	switch r := x.Release; {
+func owner(x *ledger.Loss) string {
+	switch r, s := x.Release, x.Skip; {
 	case x.Vanished != nil:
 		return x.LosingStore()
 	case r != nil && (r.Early || r.Aborted != nil):
 		return r.Machine
-	case t.Setting == ResetToEnd:
-		return t.SetOn
+	case s != nil && s.LostTail == nil && s.LostCommit == nil: // otherwise the brokers caused the skip
+		return s.Began.Machine
 	}
 	return ""
 }
@@ -102,12 +102,12 @@ func firstStep(x *ledger.Loss) step {
 	}
 	switch s := x.Skip; {
 	case s == nil:
-	case s.LostTail != nil && !s.KeptPosition:
+	case s.KeptPosition || s.IsReset():
+		add(s.Began.At, AtDelivery, s.Began.Machine)
+	case s.LostTail != nil:
 		add(s.LostTail.Election.At, AtDelivery, "")
 	case s.LostCommit != nil:
 		add(s.Began.At, AtDelivery, "")
-	default:
-		add(s.Began.At, AtDelivery, s.Began.Machine)
 	}
 	if n := len(x.Shares); n > 0 {
 		all = append(all, shareStep(x.Shares[n-1]))
