@@ -1,4 +1,4 @@
-package seeds
+package seeds_test
 
 import "trial/internal/machine/lessgc"
 

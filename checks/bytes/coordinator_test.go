@@ -1,4 +1,4 @@
-package bytes
+package bytes_test
 
 import (
 	"testing"
@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
 
+	"trial/checks/bytes"
 	"trial/internal/kafka/record"
 )
 
@@ -14,22 +15,22 @@ func TestTransactionalIDsReadAsKmsgWritesThem(t *testing.T) {
 	for version := range int16(2) {
 		k, v := kmsg.NewTxnMetadataKey(), kmsg.NewTxnMetadataValue()
 		k.TransactionalID = "x"
-		v.Version, v.ProducerID, v.ProducerEpoch, v.TimeoutMillis, v.State = version, 7, 3, 5000, kmsg.TransactionState(TxnPrepareAbort)
+		v.Version, v.ProducerID, v.ProducerEpoch, v.TimeoutMillis, v.State = version, 7, 3, 5000, kmsg.TransactionState(bytes.TxnPrepareAbort)
 		v.LastUpdateTimestamp, v.StartTimestamp = 20, 10
 		v.Topics = []kmsg.TxnMetadataValueTopic{{Topic: "u", Partitions: []int32{1, 0}}, {Topic: "t", Partitions: []int32{2}}}
-		want := TxnState{
-			ID: "x", ProducerID: 7, NextID: -1, ProducerEpoch: 3, TimeoutMs: 5000, State: TxnPrepareAbort, UpdatedMs: 20, StartMs: 10,
-			Partitions: []NamedPartition{{"t", 2}, {"u", 0}, {"u", 1}},
+		want := bytes.TxnState{
+			ID: "x", ProducerID: 7, NextID: -1, ProducerEpoch: 3, TimeoutMs: 5000, State: bytes.TxnPrepareAbort, UpdatedMs: 20, StartMs: 10,
+			Partitions: []bytes.NamedPartition{{"t", 2}, {"u", 0}, {"u", 1}},
 		}
 		if version > 0 {
 			v.PreviousProducerID, v.NextProducerID, v.ClientTransactionVersion = 6, 8, 2
 			want.NextID, want.ClientVersion = 8, 2
 		}
-		got, ok := DecodeTxn(&Record{Key: k.AppendTo(nil), Value: v.AppendTo(nil)})
+		got, ok := bytes.DecodeTxn(&bytes.Record{Key: k.AppendTo(nil), Value: v.AppendTo(nil)})
 		if d := cmp.Diff(want, got); d != "" || !ok {
 			t.Errorf("version %d, ok %v:\n%s", version, ok, d)
 		}
-		if gone, ok := DecodeTxn(&Record{Key: k.AppendTo(nil)}); !ok || !gone.Removed || gone.ID != "x" {
+		if gone, ok := bytes.DecodeTxn(&bytes.Record{Key: k.AppendTo(nil)}); !ok || !gone.Removed || gone.ID != "x" {
 			t.Errorf("a tombstone reads as %+v", gone)
 		}
 	}
@@ -40,14 +41,14 @@ func TestGroupsReadAsKmsgWritesThem(t *testing.T) {
 		offset := kmsg.OffsetCommitKey{Version: 1, Group: "g", Topic: "t", Partition: 3}
 		at := kmsg.NewOffsetCommitValue()
 		at.Version, at.Offset, at.LeaderEpoch, at.Metadata, at.CommitTimestamp = version, 41, 2, "m", 77
-		want := GroupRecord{Group: "g", IsOffset: true, At: NamedPartition{"t", 3}, Offset: 41, LeaderEpoch: -1, Metadata: "m", CommitMs: 77, ExpireMs: -1}
+		want := bytes.GroupRecord{Group: "g", IsOffset: true, At: bytes.NamedPartition{"t", 3}, Offset: 41, LeaderEpoch: -1, Metadata: "m", CommitMs: 77, ExpireMs: -1}
 		if version >= 3 {
 			want.LeaderEpoch = 2
 		}
 		if version == 1 {
 			at.ExpireTimestamp, want.ExpireMs = 99, 99
 		}
-		got, ok := DecodeGroup(&Record{Key: offset.AppendTo(nil), Value: at.AppendTo(nil)})
+		got, ok := bytes.DecodeGroup(&bytes.Record{Key: offset.AppendTo(nil), Value: at.AppendTo(nil)})
 		if d := cmp.Diff(want, got); d != "" || !ok {
 			t.Errorf("offset, version %d, ok %v:\n%s", version, ok, d)
 		}
@@ -61,8 +62,8 @@ func TestGroupsReadAsKmsgWritesThem(t *testing.T) {
 		assignment := kmsg.ConsumerMemberAssignment{Topics: []kmsg.ConsumerMemberAssignmentTopic{{Topic: "t", Partitions: []int32{1, 0}}}}
 		subscription := kmsg.ConsumerMemberMetadata{Version: 1, Topics: []string{"t", "u"}}
 		is.Members = []kmsg.GroupMetadataValueMember{{MemberID: "a", InstanceID: &instance, Subscription: subscription.AppendTo(nil), Assignment: assignment.AppendTo(nil)}, {MemberID: "b", Assignment: []byte{1}}}
-		want = GroupRecord{Group: "g", LeaderEpoch: -1, ExpireMs: -1, Protocol: "consumer", StateMs: -1, Generation: 5, Leader: "a", Members: []GroupMember{
-			{ID: "a", Instance: "i", Topics: []string{"t", "u"}, Assigned: []NamedPartition{{"t", 0}, {"t", 1}}}, {ID: "b"},
+		want = bytes.GroupRecord{Group: "g", LeaderEpoch: -1, ExpireMs: -1, Protocol: "consumer", StateMs: -1, Generation: 5, Leader: "a", Members: []bytes.GroupMember{
+			{ID: "a", Instance: "i", Topics: []string{"t", "u"}, Assigned: []bytes.NamedPartition{{"t", 0}, {"t", 1}}}, {ID: "b"},
 		}}
 		if version >= 2 {
 			is.CurrentStateTimestamp, want.StateMs = 88, 88
@@ -70,7 +71,7 @@ func TestGroupsReadAsKmsgWritesThem(t *testing.T) {
 		if version < 3 {
 			want.Members[0].Instance = ""
 		}
-		got, ok = DecodeGroup(&Record{Key: group.AppendTo(nil), Value: is.AppendTo(nil)})
+		got, ok = bytes.DecodeGroup(&bytes.Record{Key: group.AppendTo(nil), Value: is.AppendTo(nil)})
 		if d := cmp.Diff(want, got); d != "" || !ok {
 			t.Errorf("group, version %d, ok %v:\n%s", version, ok, d)
 		}
@@ -78,15 +79,15 @@ func TestGroupsReadAsKmsgWritesThem(t *testing.T) {
 }
 
 func TestMarkersAreDecoded(t *testing.T) {
-	for _, want := range []EndTxn{{true, 4}, {false, 0}} {
+	for _, want := range []bytes.EndTxn{{true, 4}, {false, 0}} {
 		var w record.Builder
 		w.Reset(nil)
 		w.SetProducer(7, 1, -1)
 		w.SetTransactional()
 		w.SetControl()
 		w.AddEndTxn(1000, record.EndTxn(want))
-		b, err := Decode(w.Batch())
-		if got, ok := DecodeEndTxn(&b); err != nil || !ok || got != want {
+		b, err := bytes.Decode(w.Batch())
+		if got, ok := bytes.DecodeEndTxn(&b); err != nil || !ok || got != want {
 			t.Errorf("%+v reads as %+v, %v, %v", want, got, ok, err)
 		}
 	}
@@ -94,10 +95,10 @@ func TestMarkersAreDecoded(t *testing.T) {
 
 func TestDamagedCoordinatorRecordsDoNotPanic(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		r := Record{Key: rapid.SliceOf(rapid.Byte()).Draw(t, "key"), Value: rapid.SliceOf(rapid.Byte()).Draw(t, "value")}
+		r := bytes.Record{Key: rapid.SliceOf(rapid.Byte()).Draw(t, "key"), Value: rapid.SliceOf(rapid.Byte()).Draw(t, "value")}
 		kind, version := rapid.ByteMax(3).Draw(t, "kind"), rapid.ByteMax(4).Draw(t, "version")
 		r.Key, r.Value = append([]byte{0, kind}, r.Key...), append([]byte{0, version}, r.Value...)
-		DecodeTxn(&r)
-		DecodeGroup(&r)
+		bytes.DecodeTxn(&r)
+		bytes.DecodeGroup(&r)
 	})
 }

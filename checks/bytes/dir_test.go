@@ -1,9 +1,10 @@
-package bytes
+package bytes_test
 
 import (
 	"testing"
 
 	"trial/checks"
+	"trial/checks/bytes"
 	"trial/checks/internal/bytestest"
 )
 
@@ -31,11 +32,11 @@ func TestTheLongerOfTwoCopiesOnOneNodeCounts(t *testing.T) {
 	stale := map[string][]byte{"t-0/00000000000000000000.log": a}
 	whole := map[string][]byte{"t-0/00000000000000000000.log": append(a[:len(a):len(a)], b...), "t-0/00000000000000000002.log": c}
 	for _, d := range []disks{{stale, whole}, {whole, stale}, {nil, whole}, {whole, nil}, {whole, whole}} {
-		if l := DecodeLog(Segments(d, 1, "t-0")); l.End(0) != 3 || l.Tail != nil || len(l.Batches) != 3 {
+		if l := bytes.DecodeLog(bytes.Segments(d, 1, "t-0")); l.End(0) != 3 || l.Tail != nil || len(l.Batches) != 3 {
 			t.Errorf("the log ends at %d: %v", l.End(0), l.Tail)
 		}
 	}
-	if got := Segments(disks{}, 1, "t-0"); len(got) != 0 {
+	if got := bytes.Segments(disks{}, 1, "t-0"); len(got) != 0 {
 		t.Errorf("without any copy: %v", got)
 	}
 }

@@ -1,9 +1,11 @@
-package ondemand
+package ondemand_test
 
 import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/engine/kafka/ondemand"
 )
 
 func TestFirstCodeIsTheTopLevelOneOrThatOfTheFirstPart(t *testing.T) {
@@ -15,7 +17,7 @@ func TestFirstCodeIsTheTopLevelOneOrThatOfTheFirstPart(t *testing.T) {
 		&kmsg.AlterClientQuotasResponse{Entries: []kmsg.AlterClientQuotasResponseEntry{{ErrorCode: 4}}},
 		&kmsg.DeleteACLsResponse{Results: []kmsg.DeleteACLsResponseResult{{ErrorCode: 5}}},
 	} {
-		if got := FirstCode(resp); int(got) != want {
+		if got := ondemand.FirstCode(resp); int(got) != want {
 			t.Errorf("%T: code %d, want %d", resp, got, want)
 		}
 	}

@@ -19,7 +19,7 @@ type history struct {
 
 func (o *Observed) history(p *plan.Plan, name string) history {
 	h := history{nodes: o.Nodes, endMs: p.For.Ms()}
-	if seen := o.partition(name); seen != nil {
+	if seen := o.Partition(name); seen != nil {
 		h.states = xslices.Filter(seen.States, func(s State) bool { return s.Ms < h.endMs })
 	}
 	return h

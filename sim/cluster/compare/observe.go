@@ -97,7 +97,8 @@ func (o *Observed) add(at clock.Instant, f *view.PartitionRegistered) {
 	p.States = append(p.States, State{at.Sub(0).Ms(), f.Leader, slices.Clone(f.Replicas), sorted(f.ISR), sorted(f.ELR)})
 }
 
-func (o *Observed) partition(name string) *Partition {
+// Partition returns the partition with a name such as orders-0, or nil.
+func (o *Observed) Partition(name string) *Partition {
 	return xslices.Find(o.Partitions, func(p *Partition) bool { return p.Name == name })
 }
 
@@ -109,7 +110,7 @@ func (o *Observed) Place(p *plan.Plan) {
 			continue
 		}
 		for k := range t.Partitions {
-			if seen := o.partition(plan.PartitionName(t.Name, k)); seen != nil {
+			if seen := o.Partition(plan.PartitionName(t.Name, k)); seen != nil {
 				t.Assignment = append(t.Assignment, seen.States[0].Replicas)
 			}
 		}

@@ -1,10 +1,12 @@
-package plan
+package plan_test
 
 import (
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"trial/sim/cluster/plan"
 )
 
 const accessPlan = `plan 1
@@ -25,14 +27,14 @@ do 3s acl remove="allow ann read topic t"
 `
 
 func TestAccessInPlans(t *testing.T) {
-	p, err := ParsePlan(accessPlan)
+	p, err := plan.ParsePlan(accessPlan)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if p.Users[0].Password != "a b%" || p.Clients[0].User != "CN=bob, O=x" || p.Clients[0].Rate != 5 || p.ACLs[0] != "allow ann read,write topic t" {
 		t.Errorf("the plan is read as\n%s", p)
 	}
-	if again, err := ParsePlan(p.String()); err != nil || !cmp.Equal(p, again) {
+	if again, err := plan.ParsePlan(p.String()); err != nil || !cmp.Equal(p, again) {
 		t.Errorf("its text gives %v: %s", err, cmp.Diff(p, again))
 	}
 	for line, want := range map[string]string{
@@ -47,7 +49,7 @@ func TestAccessInPlans(t *testing.T) {
 		"do 4s acl":                            "write, for example",
 		"do 4s user name=dan":                  "has no password",
 	} {
-		if _, err := ParsePlan(accessPlan + line); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := plan.ParsePlan(accessPlan + line); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v; want %q in it", line, err, want)
 		}
 	}

@@ -1,10 +1,12 @@
-package plan
+package plan_test
 
 import (
 	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"trial/sim/cluster/plan"
 )
 
 const actionsPlan = `plan 1
@@ -28,15 +30,15 @@ func TestAnActionPrintsAsItParses(t *testing.T) {
 		"hold heartbeat from n2 for 12s",
 		"config topic orders retention.ms=",
 	} {
-		a, err := ParseAction(line)
+		a, err := plan.ParseAction(line)
 		if err != nil || a.Text() != line {
 			t.Errorf("%s: got %q, %v", line, a.Text(), err)
 		}
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		value := string(rapid.SliceOf(rapid.Byte()).Draw(t, "value"))
-		a := Action{Verb: "send", Args: []string{"shop", "orders"}, With: []Setting{{"key", "a"}, {"value", value}}}
-		got, err := ParseAction(a.Text())
+		a := plan.Action{Verb: "send", Args: []string{"shop", "orders"}, With: []plan.Setting{{"key", "a"}, {"value", value}}}
+		got, err := plan.ParseAction(a.Text())
 		if err != nil || got.Value("value", "missing") != value || got.Value("key", "") != "a" {
 			t.Fatalf("%q became %q, %v", a.Text(), got.Text(), err)
 		}
@@ -56,11 +58,11 @@ do 10s heal
 faults
   9s cut n1 | rest for 2s
 `
-	p, err := ParsePlan(text)
+	p, err := plan.ParsePlan(text)
 	if err != nil {
 		t.Fatal(err)
 	}
-	again, err := ParsePlan(p.String())
+	again, err := plan.ParsePlan(p.String())
 	if err != nil || again.String() != p.String() || len(again.Actions) != 9 {
 		t.Fatalf("%v: parsed again, the plan is\n%s", err, again.String())
 	}
@@ -114,7 +116,7 @@ func TestAWrongActionIsToldFromARightOne(t *testing.T) {
 		{"do 5s cut n1 > n2", "one direction needs a duration"},
 		{"do 5s kill n1 for", "duration"},
 	} {
-		_, err := ParsePlan(actionsPlan + start + c.line + "\nfaults\n")
+		_, err := plan.ParsePlan(actionsPlan + start + c.line + "\nfaults\n")
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got %v, want %q", c.line, err, c.want)
 		}

@@ -61,9 +61,9 @@ func (p *Plan) SyncsEachBatch() bool {
 	return p.Setting("log.flush.interval.messages") == "1" || slices.ContainsFunc(p.Topics, func(t Topic) bool { return p.Config(&t, "flush.messages") == "1" })
 }
 
-// checkAdminChanges returns an error if an admin workload makes changes after which Kafka does not guarantee
+// CheckAdminChanges returns an error if an admin workload makes changes after which Kafka does not guarantee
 // acknowledged records. Only mode unbounded may have them. recreate=1 is the opposite.
-func (p *Plan) checkAdminChanges(c *Client) error {
+func (p *Plan) CheckAdminChanges(c *Client) error {
 	if p.Mode != Budget && c.Role == workload.Operator && c.Recreate != 0 {
 		return fmt.Errorf("recreate=1 needs mode %s: the losses that mode %s allows cannot be computed for deleted topics", Budget, p.Mode)
 	}

@@ -1,22 +1,30 @@
-package plan
+package plan_test
 
-import "testing"
+import (
+	"testing"
+
+	"trial/sim/cluster/plan"
+)
 
 func TestEveryNodeHasItsOwnID(t *testing.T) {
-	taken := map[int32]bool{SetupID: true, DumpID: true}
-	for id := range int32(MaxServices) {
-		taken[FirstService+id] = true
+	taken := map[int32]bool{plan.SetupID: true, plan.DumpID: true}
+	for id := range int32(plan.MaxServices) {
+		taken[plan.FirstService+id] = true
 	}
-	for _, r := range []idRange{manualIDs(), guestIDs()} {
+	for _, r := range []struct {
+		size  int
+		id    func(int) int32
+		index func(int32) int
+	}{{plan.MaxManual, plan.ManualID, plan.ManualIndex}, {plan.MaxGuests, plan.GuestID, plan.GuestIndex}} {
 		for i := range r.size {
 			id := r.id(i)
-			if taken[id] || id < FirstManual || r.index(id) != i || min(ManualIndex(id), GuestIndex(id)) != -1 {
-				t.Fatalf("node %d of %+v has the id %d, whose index is %d", i, r, id, r.index(id))
+			if taken[id] || id < plan.FirstManual || r.index(id) != i || min(plan.ManualIndex(id), plan.GuestIndex(id)) != -1 {
+				t.Fatalf("node %d of %d has the id %d, whose index is %d", i, r.size, id, r.index(id))
 			}
 			taken[id] = true
 		}
 	}
-	if ManualID(0) != 501 || GuestID(99) != 900 || ManualIndex(SetupID) != -1 || GuestIndex(DumpID) != -1 {
+	if plan.ManualID(0) != 501 || plan.GuestID(99) != 900 || plan.ManualIndex(plan.SetupID) != -1 || plan.GuestIndex(plan.DumpID) != -1 {
 		t.Error("the ids of stored runs have changed")
 	}
 }

@@ -120,7 +120,7 @@ func (p *Plan) validateClients() error {
 		if err := c.validateThen(); err != nil {
 			return fmt.Errorf("client %s: %s %s: %w", c.Name, thenWord, c.Then, err)
 		}
-		if err := p.checkAdminChanges(&c); err != nil {
+		if err := p.CheckAdminChanges(&c); err != nil {
 			return fmt.Errorf("client %s: %w", c.Name, err)
 		}
 	}

@@ -1,8 +1,10 @@
-package plan
+package plan_test
 
 import (
 	"strings"
 	"testing"
+
+	"trial/sim/cluster/plan"
 )
 
 func TestAPlanThatCannotFinishIsRefused(t *testing.T) {
@@ -23,7 +25,7 @@ func TestAPlanThatCannotFinishIsRefused(t *testing.T) {
 		createAll("a", "b", "c", "d"):                     "replicas of partitions",
 		"topic huge partitions=1000000 replicas=3":        "1 to 10000",
 	} {
-		_, err := ParsePlan("plan 2\nfor 24h\ntopic t partitions=1 replicas=3\n" + lines)
+		_, err := plan.ParsePlan("plan 2\nfor 24h\ntopic t partitions=1 replicas=3\n" + lines)
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%.100s: got %v, want %q", lines, err, want)
 		}

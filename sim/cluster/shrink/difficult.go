@@ -12,10 +12,10 @@ import (
 // data replaces difficult data and names by harmless ones: first everything at once, then each kind, then
 // client by client.
 func (s *shrinker) data() {
-	if s.try(harmless(s.best)) {
+	if s.try(Harmless(s.best)) {
 		return
 	}
-	s.edit(func(p *plan.Plan) { *p = withTopicNames(*p) })
+	s.edit(func(p *plan.Plan) { *p = WithTopicNames(*p) })
 	s.edit(func(p *plan.Plan) { p.Start = plan.Start{} })
 	for _, n := range slices.Clone(s.best.Names) {
 		s.edit(func(p *plan.Plan) {
@@ -43,8 +43,9 @@ func (s *shrinker) edit(change func(*plan.Plan)) {
 	}
 }
 
-func harmless(p plan.Plan) plan.Plan {
-	p = withTopicNames(p.Clone())
+// Harmless returns a copy of a plan without difficult data and names.
+func Harmless(p plan.Plan) plan.Plan {
+	p = WithTopicNames(p.Clone())
 	p.Names, p.Start = nil, plan.Start{}
 	for i := range p.Clients {
 		p.Clients[i].Difficult, p.Clients[i].EdgeBytes = 0, 0
@@ -54,9 +55,9 @@ func harmless(p plan.Plan) plan.Plan {
 
 var topicWord = regexp.MustCompile(`[A-Za-z0-9._-]+`)
 
-// withTopicNames gives the topics of a plan the default names. Faults, triggers and updates name them, too.
+// WithTopicNames gives the topics of a plan the default names. Faults, triggers and updates name them, too.
 // It returns p itself if that is not possible.
-func withTopicNames(p plan.Plan) plan.Plan {
+func WithTopicNames(p plan.Plan) plan.Plan {
 	names, inFaults := map[string]string{}, false
 	for i := range p.Topics {
 		names[p.Topics[i].Name] = workload.TopicName(i)

@@ -1,12 +1,14 @@
-package gotest
+package gotest_test
 
 import (
 	"strings"
 	"testing"
+
+	"trial/sim/internal/gotest"
 )
 
 func TestTheCommandNamesTheTestedPackage(t *testing.T) {
-	if line := Command("", t.Name()); !strings.HasSuffix(line, " trial/sim/internal/gotest") {
+	if line := gotest.Command("", t.Name()); !strings.HasSuffix(line, " trial/sim/internal/gotest") {
 		t.Error(line)
 	}
 }

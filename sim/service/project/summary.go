@@ -38,7 +38,7 @@ func (p *Project) Summary() []Line {
 		{"left out as telemetry", names(Telemetry)},
 		{"left out by leave_out", names(Unwanted)},
 		{"left out by their profiles", p.model.DisabledServiceNames()},
-		{"not simulated", p.notSimulated()},
+		{"not simulated", p.NotSimulated()},
 		{"variables that are not set", p.Unset},
 	}
 }
@@ -49,8 +49,8 @@ var readKeys = strings.Fields(`name image command entrypoint environment env_fil
 	labels label_file annotations logging attach develop pull_policy extra_hosts network_mode
 	deploy deploy.replicas deploy.mode deploy.labels deploy.resources mem_limit mem_reservation`)
 
-// notSimulated returns keys, each with its services.
-func (p *Project) notSimulated() (list []string) {
+// NotSimulated returns keys, each with its services.
+func (p *Project) NotSimulated() (list []string) {
 	services := map[string][]string{}
 	for _, s := range p.Running() {
 		config := s.ServiceConfig

@@ -1,7 +1,6 @@
-package gen
+package gen_test
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -9,11 +8,12 @@ import (
 
 	"trial/faults"
 	"trial/sim/cluster/plan"
+	"trial/sim/simtest/gen"
 )
 
 func TestDrawnPlansAreValidAndReadBack(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		p := Plan(Options{Faults: 30}).Draw(t, "plan")
+		p := gen.Plan(gen.Options{Faults: 30}).Draw(t, "plan")
 		if err := p.Validate(); err != nil {
 			t.Fatal(err)
 		}
@@ -30,23 +30,15 @@ func TestDrawnPlansAreValidAndReadBack(t *testing.T) {
 // The method Example of rapid generates the same plans in every run. With random plans,
 // the test could fail by chance, because an action may be missing in 100 plans.
 func TestEveryActionIsDrawnSoon(t *testing.T) {
-	g, seen := Plan(Options{Faults: 30}), map[faults.Action]bool{}
+	g, seen := gen.Plan(gen.Options{Faults: 30}), map[faults.Action]bool{}
 	for seed := range 100 {
 		for _, f := range g.Example(seed).Faults {
 			seen[f.Action] = true
 		}
 	}
-	for _, f := range forms {
-		if !seen[f.action] {
-			t.Errorf("none of 100 plans contains the action %s", f.action)
-		}
-	}
-}
-
-func TestEveryActionCanBeDrawn(t *testing.T) {
 	for _, a := range faults.Actions() {
-		if a.Drawn() && !slices.ContainsFunc(forms[:], func(f form) bool { return f.action == a }) {
-			t.Errorf("no form draws the action %s", a)
+		if seen[a] != a.Drawn() {
+			t.Errorf("the action %s is in one of 100 plans: %t; the catalog says that it is drawn: %t", a, seen[a], a.Drawn())
 		}
 	}
 }
@@ -54,10 +46,10 @@ func TestEveryActionCanBeDrawn(t *testing.T) {
 func TestDataIsNullOrDifficultSoon(t *testing.T) {
 	null, batch := 0, 0
 	for seed := range 200 {
-		if Key().Example(seed) == nil {
+		if gen.Key().Example(seed) == nil {
 			null++
 		}
-		if v := Value().Example(seed); len(v) > 61 && v[16] == 2 {
+		if v := gen.Value().Example(seed); len(v) > 61 && v[16] == 2 {
 			batch++
 		}
 	}
@@ -71,7 +63,7 @@ func TestZeroDrawsAreTame(t *testing.T) {
 	ran := false
 	rapid.MakeFuzz(func(t *rapid.T) {
 		ran = true
-		p := Plan(Options{}).Draw(t, "plan")
+		p := gen.Plan(gen.Options{}).Draw(t, "plan")
 		if p.Brokers != 1 || len(p.Faults) != 0 || p.Mode != plan.Budget || p.Buggify || len(p.Topics) != 1 || len(p.Clients) != 3 || p.Net.TailOneIn != 0 {
 			t.Errorf("not the tamest plan:\n%s", p)
 		}

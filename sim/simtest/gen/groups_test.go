@@ -1,4 +1,4 @@
-package gen
+package gen_test
 
 import (
 	"fmt"
@@ -10,13 +10,14 @@ import (
 	"trial/faults"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/simtest/gen"
 	"trial/sim/testkit/sweep"
 )
 
 func TestPlansHaveGroupsTransactionsAndFaultsOfClients(t *testing.T) {
 	seen := map[string]int{}
 	for seed := range 200 {
-		p := Plan(Options{}).Example(seed)
+		p := gen.Plan(gen.Options{}).Example(seed)
 		for _, c := range p.Clients {
 			for _, f := range p.Faults {
 				if f.Left[0].Node == c.Name {
@@ -38,7 +39,7 @@ func TestStalledHeartbeatsEndSessions(t *testing.T) {
 		if seed == 100 {
 			t.Fatalf("members have lost their partitions only with %v", lost)
 		}
-		p := Plan(Options{}).Example(seed)
+		p := gen.Plan(gen.Options{}).Example(seed)
 		i := slices.IndexFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Worker && !lost[c.Protocol.String()] })
 		p.Faults = slices.DeleteFunc(p.Faults, func(f faults.Fault) bool {
 			return i < 0 || f.Action != faults.Hold || f.Left[0].Node != p.Clients[i].Name
@@ -55,11 +56,11 @@ func TestStalledHeartbeatsEndSessions(t *testing.T) {
 
 func TestGeneratedPlansPass(t *testing.T) {
 	for seed := range sweep.Runs(t, 4) {
-		lossless, o := seed%2 == 0, Options{}
+		lossless, o := seed%2 == 0, gen.Options{}
 		if lossless {
-			o = Options{Mode: plan.Budget, Acked: true}
+			o = gen.Options{Mode: plan.Budget, Acked: true}
 		}
-		p := Plan(o).Example(seed)
+		p := gen.Plan(o).Example(seed)
 		if r := run.Run(p, run.RunOptions{}); r.Failed() || lossless && r.Lost > 0 {
 			t.Errorf("example %d: %s, %d records lost\n%s", seed, r.Sentence(), r.Lost, p)
 		}

@@ -1,4 +1,4 @@
-package gen
+package gen_test
 
 import (
 	"fmt"
@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/sim/simtest"
+	"trial/sim/simtest/gen"
 )
 
 var small = simtest.Config{Topics: []simtest.Topic{{Name: "orders"}}, Faults: simtest.Brokers}
@@ -32,7 +33,7 @@ func TestTheCodeAfterTheCallSeesOneRun(t *testing.T) {
 	if os.Getenv("CHILD_MODE") != "" {
 		rapid.Check(t, func(t *rapid.T) {
 			runs := 0
-			Run(t, small, func(c *simtest.Cluster) { sendFive(c); runs++ })
+			gen.Run(t, small, func(c *simtest.Cluster) { sendFive(c); runs++ })
 			if runs != 1 {
 				t.Fatalf("%d runs", runs)
 			}
@@ -45,7 +46,7 @@ func TestTheCodeAfterTheCallSeesOneRun(t *testing.T) {
 func TestNoFailureOfTheFunctionIsLost(t *testing.T) {
 	if mode := os.Getenv("CHILD_MODE"); mode != "" {
 		rapid.Check(t, func(t *rapid.T) {
-			Run(t, small, func(c *simtest.Cluster) {
+			gen.Run(t, small, func(c *simtest.Cluster) {
 				if sendFive(c); mode == "skip" {
 					c.Errorf("the bug")
 					t.SkipNow()

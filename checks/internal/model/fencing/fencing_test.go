@@ -1,4 +1,4 @@
-package fencing
+package fencing_test
 
 import (
 	"testing"
@@ -7,20 +7,22 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks"
+	"trial/checks/internal/model/fencing"
 	"trial/checks/internal/model/membership"
 	"trial/checks/internal/model/modeltest"
 	"trial/engine/kafka/view"
+	"trial/internal/kafka/wire"
 )
 
 type bench struct{ modeltest.Node }
 
 func newBench(facts bool) *bench {
-	b, cfg := &bench{}, Config{Trusted: func(string) bool { return true }, Complete: func() bool { return true }}
+	b, cfg := &bench{}, fencing.Config{Trusted: func(string) bool { return true }, Complete: func() bool { return true }}
 	if facts {
 		cfg.Members = membership.New(b, cfg.Trusted)
 		b.Models = append(b.Models, cfg.Members)
 	}
-	b.Models = append(b.Models, New(cfg))
+	b.Models = append(b.Models, fencing.New(cfg))
 	b.Pass(1)
 	return b
 }
@@ -148,7 +150,7 @@ func TestStateDecidesInBothDirections(t *testing.T) {
 			b := newBench(true)
 			c.state(b)
 			b.ask(c.key, c.epoch)(code)
-			b.expect(t, c.name+" with "+codeName(code), want)
+			b.expect(t, c.name+" with "+wire.ErrorName(code), want)
 		}
 	}
 }

@@ -17,13 +17,13 @@ import (
 	"trial/sim/cluster/world"
 )
 
-// runsOfCluster is the number of runs, for each job, that share a cluster. Its start costs about as much as one of them.
-const runsOfCluster = 6
+// RunsOfCluster is the number of runs, for each job, that share a cluster. Its start costs about as much as one of them.
+const RunsOfCluster = 6
 
 // derive returns a plan of the scenario situations, with faults that follow from the runs so far.
 func (s *Search) derive(seed uint64, o scenario.Options) (Trial, error) {
 	o.Mode = cmp.Or(o.Mode, plan.Unbounded) // the budget forbids most second faults
-	p, err := scenario.Draw(s.o.First+(seed-s.o.First)/uint64(runsOfCluster*max(s.o.Jobs, 1)), o)
+	p, err := scenario.Draw(s.o.First+(seed-s.o.First)/uint64(RunsOfCluster*max(s.o.Jobs, 1)), o)
 	if err != nil {
 		return Trial{Plan: p}, err
 	}

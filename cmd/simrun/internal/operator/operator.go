@@ -124,13 +124,13 @@ func (o *Operator) useListeners(cfg *serve.Config) error {
 	setDefault(cfg, "listeners", strings.Join(listeners, ","))
 	setDefault(cfg, "listener.security.protocol.map", strings.Join(protocols, ","))
 	if first < 0 && cfg.PortStep <= 1 {
-		cfg.PortStep = portStep(ports, cfg.Brokers)
+		cfg.PortStep = PortStep(ports, cfg.Brokers)
 	}
 	return nil
 }
 
-// portStep returns the smallest difference between the ports of two brokers with which no port is used twice.
-func portStep(ports []int, brokers int) int {
+// PortStep returns the smallest difference between the ports of two brokers with which no port is used twice.
+func PortStep(ports []int, brokers int) int {
 	for step := 1; ; step++ {
 		used := map[int]bool{}
 		for _, port := range ports {

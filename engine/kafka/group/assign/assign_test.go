@@ -1,4 +1,4 @@
-package assign
+package assign_test
 
 import (
 	"fmt"
@@ -8,39 +8,45 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"trial/engine/kafka/group/assign"
 )
 
 // topics are the existing topics: "a5" is topic a with five partitions.
 type topics []string
 
-func (t topics) find(name string) (Topic, bool) {
+func (t topics) find(name string) (assign.Topic, bool) {
 	for _, s := range t {
 		if s[:1] == name {
 			n := int32(0)
 			fmt.Sscan(s[1:], &n)
-			return Topic{TopicID{name[0]}, n}, true
+			return assign.Topic{assign.TopicID{name[0]}, n}, true
 		}
 	}
-	return Topic{}, false
+	return assign.Topic{}, false
 }
 
-func newGroup(t topics, members ...Member) Group { return Group{Members: members, Topic: t.find} }
+func newGroup(t topics, members ...assign.Member) assign.Group {
+	return assign.Group{Members: members, Topic: t.find}
+}
 
 // newMember returns a member that subscribes to topics with names of one letter.
-func newMember(id, names string) Member { return Member{ID: id, Names: strings.Split(names, "")} }
+func newMember(id, names string) assign.Member {
+	return assign.Member{ID: id, Names: strings.Split(names, "")}
+}
 
-func newStaticMember(id, instance, names string) Member {
+func newStaticMember(id, instance, names string) assign.Member {
 	m := newMember(id, names)
 	m.Instance = &instance
 	return m
 }
 
 // printAssignment formats an assignment: "m1: a0 a1, m2: b0".
-func printAssignment(a map[string][]Partition) string {
+func printAssignment(a map[string][]assign.Partition) string {
 	var parts []string
 	for _, id := range slices.Sorted(maps.Keys(a)) {
 		s := id + ":"
-		for _, p := range slices.SortedFunc(slices.Values(a[id]), Compare) {
+		for _, p := range slices.SortedFunc(slices.Values(a[id]), assign.Compare) {
 			s += fmt.Sprintf(" %c%d", p.Topic[0], p.Index)
 		}
 		parts = append(parts, s)
@@ -50,18 +56,18 @@ func printAssignment(a map[string][]Partition) string {
 
 func TestRangeAssignsConsecutivePartitions(t *testing.T) {
 	ab := topics{"a3", "b3"}
-	got := printAssignment(Range(newGroup(ab, newMember("m2", "ab"), newMember("m1", "ba"))))
+	got := printAssignment(assign.Range(newGroup(ab, newMember("m2", "ab"), newMember("m1", "ba"))))
 	if want := "m1: a0 a1 b0 b1, m2: a2 b2"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	got = printAssignment(Range(newGroup(ab, newMember("m1", "a"), newMember("m2", "ab"), newMember("m3", "b"))))
+	got = printAssignment(assign.Range(newGroup(ab, newMember("m1", "a"), newMember("m2", "ab"), newMember("m3", "b"))))
 	if want := "m1: a0 a1, m2: a2 b0 b1, m3: b2"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
 
 func TestRangeOrdersStaticMembersByInstanceID(t *testing.T) {
-	got := printAssignment(Range(newGroup(topics{"a3"}, newMember("m1", "a"), newStaticMember("z", "i2", "a"), newStaticMember("x", "i1", "a"))))
+	got := printAssignment(assign.Range(newGroup(topics{"a3"}, newMember("m1", "a"), newStaticMember("z", "i2", "a"), newStaticMember("x", "i1", "a"))))
 	if want := "m1: a2, x: a0, z: a1"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
@@ -70,19 +76,19 @@ func TestRangeOrdersStaticMembersByInstanceID(t *testing.T) {
 // Kafka assigns all partitions of a new member in one step, not in turns with other members.
 func TestUniformMovesFewPartitions(t *testing.T) {
 	a := topics{"a5"}
-	m := []Member{newMember("m1", "a"), newMember("m2", "a")}
-	first := Uniform(newGroup(a, m...))
+	m := []assign.Member{newMember("m1", "a"), newMember("m2", "a")}
+	first := assign.Uniform(newGroup(a, m...))
 	if got, want := printAssignment(first), "m1: a0 a1, m2: a2 a3 a4"; got != want {
 		t.Fatalf("got %s, want %s", got, want)
 	}
 	for i := range m {
 		m[i].Assigned = first[m[i].ID]
 	}
-	got := printAssignment(Uniform(newGroup(a, append(m, newMember("m3", "a"))...)))
+	got := printAssignment(assign.Uniform(newGroup(a, append(m, newMember("m3", "a"))...)))
 	if want := "m1: a0 a1, m2: a2 a3, m3: a4"; got != want {
 		t.Errorf("with a third member: %s, want %s", got, want)
 	}
-	if got, want := printAssignment(Uniform(newGroup(a, m[1:]...))), "m2: a0 a1 a2 a3 a4"; got != want {
+	if got, want := printAssignment(assign.Uniform(newGroup(a, m[1:]...))), "m2: a0 a1 a2 a3 a4"; got != want {
 		t.Errorf("with one member: %s, want %s", got, want)
 	}
 }
@@ -95,12 +101,12 @@ func TestEachPartitionHasOneSubscribedOwner(t *testing.T) {
 		for i := range rapid.IntRange(1, 4).Draw(t, "topics") {
 			all = append(all, fmt.Sprintf("%c%d", 'a'+i, rapid.Int32Range(1, 9).Draw(t, "partitions")))
 		}
-		var members []Member
+		var members []assign.Member
 		for i := range rapid.IntRange(1, 6).Draw(t, "members") {
 			members = append(members, newMember(fmt.Sprint("m", i), rapid.StringMatching("[a-e]{0,5}").Draw(t, "reads")))
 		}
-		for _, name := range []string{NameUniform, NameRange} {
-			assign, _ := ByName(name)
+		for _, name := range []string{assign.NameUniform, assign.NameRange} {
+			assign, _ := assign.ByName(name)
 			for i := range members {
 				members[i].Assigned = nil
 			}
@@ -116,8 +122,8 @@ func TestEachPartitionHasOneSubscribedOwner(t *testing.T) {
 	})
 }
 
-func checkOwners(t *rapid.T, all topics, members []Member, got map[string][]Partition) {
-	owners := map[Partition]string{}
+func checkOwners(t *rapid.T, all topics, members []assign.Member, got map[string][]assign.Partition) {
+	owners := map[assign.Partition]string{}
 	for _, m := range members {
 		for _, p := range got[m.ID] {
 			if owners[p] != "" || !slices.Contains(m.Names, string(p.Topic[:1])) {
@@ -128,9 +134,9 @@ func checkOwners(t *rapid.T, all topics, members []Member, got map[string][]Part
 	}
 	for _, name := range all {
 		size, _ := all.find(name[:1])
-		read := slices.ContainsFunc(members, func(m Member) bool { return slices.Contains(m.Names, name[:1]) })
+		read := slices.ContainsFunc(members, func(m assign.Member) bool { return slices.Contains(m.Names, name[:1]) })
 		for i := range size.Partitions {
-			if p := (Partition{size.ID, i}); read != (owners[p] != "") {
+			if p := (assign.Partition{size.ID, i}); read != (owners[p] != "") {
 				t.Fatalf("partition %s%d has owner %q, topic has subscribers: %v, assignment: %s", name[:1], i, owners[p], read, printAssignment(got))
 			}
 		}
@@ -141,8 +147,8 @@ func TestUniformFailsForAPartitionThatItsTopicLacks(t *testing.T) {
 	for _, others := range []string{"a", "ab"} {
 		for index, fails := range []bool{false, true} {
 			m := newMember("m1", "a")
-			m.Assigned = []Partition{{TopicID{'a'}, int32(index)}}
-			if got := Uniform(newGroup(topics{"a1", "b1"}, m, newMember("m2", others))); (got == nil) != fails {
+			m.Assigned = []assign.Partition{{assign.TopicID{'a'}, int32(index)}}
+			if got := assign.Uniform(newGroup(topics{"a1", "b1"}, m, newMember("m2", others))); (got == nil) != fails {
 				t.Errorf("m1 has a%d, and m2 subscribes to %s: assignment %q, want a failure: %v", index, others, printAssignment(got), fails)
 			}
 		}

@@ -1,5 +1,0 @@
-package matrix
-
-import "trial/internal/machine/lessgc"
-
-func init() { lessgc.Set() }
