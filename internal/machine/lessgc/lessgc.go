@@ -22,14 +22,16 @@ const (
 // Set lets the heap grow to five times the live data before a garbage collection starts. A simulated
 // run has only a few MB of live data but allocates all the time. This reduces the collector's share
 // of the time from a third to a tenth. Long runs have hundreds of MB of live data: there the heap grows
-// by 256 MB only. GOGC in the environment has priority.
-func Set() {
+// by 256 MB only. GOGC in the environment has priority. Only the first call has an effect.
+func Set() { set() }
+
+var set = sync.OnceFunc(func() {
 	if os.Getenv("GOGC") == "" {
 		useHugePages(room)
 		debug.SetGCPercent(most)
 		afterCollection(&marker{percent: most})
 	}
-}
+})
 
 // usual is Go's default percentage.
 const usual = 100
