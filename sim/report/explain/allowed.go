@@ -81,12 +81,17 @@ func (t *teller) notDeleted(id history.RecordID) history.RecordID {
 	if first.replicated(); !first.deleted {
 		return id
 	}
+	events := map[string][]recording.BrokerEvent{} // by partition, because retention may have deleted thousands of records
 	for _, x := range t.index.Records {
-		if x.Acks == first.Acks && x.IsMissing() {
-			l := t.follow(x.ID)
-			if l.replicated(); l.lost() {
-				return x.ID
-			}
+		if x.Acks != first.Acks || !x.IsMissing() {
+			continue
+		}
+		l := t.follow(x.ID)
+		if events[l.part.name] == nil {
+			events[l.part.name] = l.brokerEvents()
+		}
+		if l.lost() && (l.leader == 0 || l.fateIn(events[l.part.name]).Deletion == nil) {
+			return x.ID
 		}
 	}
 	return id

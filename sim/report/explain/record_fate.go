@@ -24,7 +24,7 @@ func (l *life) replicated() {
 		l.nextCrash()
 		return
 	}
-	fate := l.inBrokers()
+	fate := l.fateIn(l.brokerEvents())
 	for _, e := range fate.Steps {
 		switch at, node := clock.Instant(e.At), brokerID(e.Node); {
 		case e.Kind == recording.Elected && e.Offset <= l.Offset:
@@ -53,20 +53,24 @@ func (l *life) replicated() {
 	}
 }
 
-// inBrokers returns what the brokers did with the record.
-func (l *life) inBrokers() recording.Fate {
-	in, added := wiretap.Partition{Topic: l.part.topic, Number: int(l.part.number)}, time.Duration(l.added)
-	var events []recording.BrokerEvent
+// brokerEvents returns what the brokers did with the record's partition.
+func (l *life) brokerEvents() (events []recording.BrokerEvent) {
 	for _, x := range l.partition() {
 		events = append(events, recording.BrokerEventOf(time.Duration(x.At), plan.NodeName(x.Node), x.Fact))
 	}
+	return events
+}
+
+// fateIn returns what those events did with the record.
+func (l *life) fateIn(events []recording.BrokerEvent) recording.Fate {
+	in, added := wiretap.Partition{Topic: l.part.topic, Number: int(l.part.number)}, time.Duration(l.added)
 	isGone := l.r.Plan.Engine == nil && l.lost()
 	return recording.FateOf(events, recording.Placement{In: in, Offset: l.Offset, Leader: fmt.Sprint("n", l.leader), At: added, Since: added, Epoch: l.epoch,
 		IsGone: func(time.Duration) bool { return isGone }})
 }
 
 func brokerID(name string) int32 {
-	id, _ := strconv.Atoi(name[1:]) // inBrokers has named it
+	id, _ := strconv.Atoi(name[1:]) // brokerEvents has named it
 	return int32(id)
 }
 
