@@ -59,7 +59,9 @@ func storedOffset(tx *simtest.Tx, part simtest.TopicPartition) int64 {
 var ledgerConfig = simtest.Config{Topics: []simtest.Topic{{Name: "payments", Partitions: 4}}, Faults: simtest.Everywhere}
 
 func TestOffsetsInTheDatabase(t *testing.T) {
-	simtest.Run(t, ledgerConfig, func(c *simtest.Cluster) { ledger(c, true) })
+	cfg := ledgerConfig
+	cfg.Seeds = 5 // SIM_RUNS=20 runs more
+	simtest.Run(t, cfg, func(c *simtest.Cluster) { ledger(c, true) })
 }
 
 func TestUncheckedOffsetsPostTwice(t *testing.T) {

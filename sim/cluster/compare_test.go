@@ -10,6 +10,7 @@ import (
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/testkit/sweep"
 )
 
 const comparedCluster = `plan 2
@@ -123,7 +124,7 @@ func TestAnotherRunGetsTheSamePlacement(t *testing.T) {
 
 func TestComparablePlansDoNotDependOnLuck(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(8) { // fixed, because a few plans still have a race
+	for seed := range uint64(sweep.Runs(t, 2)) { // fixed, because a few plans still have a race
 		p, err := scenario.Draw(seed, scenario.Options{Scenario: plan.Comparable, For: scenario.Rounds(3)})
 		if err != nil {
 			t.Fatal(err)

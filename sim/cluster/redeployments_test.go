@@ -102,18 +102,3 @@ func TestGeneratedMembersChangeTheirProtocolInBothDirections(t *testing.T) {
 		}
 	}
 }
-
-func TestProducersThatShareATransactionalIDKeepTheirRelease(t *testing.T) {
-	for seed := range uint64(1000) {
-		p, err := Draw(seed, Options{Scenario: plan.Core})
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, c := range p.Clients {
-			shared := slices.ContainsFunc(p.Clients, func(o Client) bool { return c.TxnID != 0 && o.TxnID == c.TxnID && o.Name != c.Name })
-			if v := c.Versions(); shared && v[0].Release != v[len(v)-1].Release {
-				t.Errorf("seed %d: %s changes its release", seed, c.Name)
-			}
-		}
-	}
-}

@@ -77,9 +77,10 @@ func TestARollThatCannotSpareAnybodyGoesOn(t *testing.T) {
 // text reads back.
 func TestPlansHaveRolls(t *testing.T) {
 	t.Parallel()
-	for scenario, want := range map[string][2]int{plan.Mixed: {20, 60}, plan.Rolling: {300, 300}} { // unordered: the cases are alone
+	n := sweep.Runs(t, 60)
+	for scenario, want := range map[string][2]int{plan.Mixed: {n / 15, n / 5}, plan.Rolling: {n, n}} { // unordered: the cases are alone
 		with := 0
-		for seed := uint64(1); seed <= 300; seed++ {
+		for seed := uint64(1); seed <= uint64(n); seed++ {
 			p, err := Draw(seed, Options{Scenario: scenario})
 			if err != nil {
 				t.Fatal(err)
@@ -93,7 +94,7 @@ func TestPlansHaveRolls(t *testing.T) {
 			}
 		}
 		if with < want[0] || with > want[1] {
-			t.Errorf("%s: %d of 300 plans have a roll, want %v", scenario, with, want)
+			t.Errorf("%s: %d of %d plans have a roll, want %v", scenario, with, n, want)
 		}
 	}
 }

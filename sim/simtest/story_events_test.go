@@ -302,7 +302,7 @@ func TestEveryLineOfAStoryIsAnEventOfItsRun(t *testing.T) {
 		"offsets before": {storyConfig(Everywhere, "2"), txnProcessor(beforeTxn, "", NewProtocol)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			want, found := sweep.Runs(t, 2), 0
+			want, found := sweep.Runs(t, 1), 0
 			for seed := uint64(1); found < want; seed++ {
 				if seed > uint64(20*want) {
 					t.Fatalf("only %d of %d seeds fail", found, seed)

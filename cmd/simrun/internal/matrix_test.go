@@ -11,6 +11,7 @@ import (
 	"trial/cmd/simrun/internal/matrix"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/testkit/sweep"
 )
 
 const replicas = "default.replication.factor"
@@ -61,7 +62,9 @@ func TestPlansOfAllCells(t *testing.T) {
 	if len(faults) != 8 {
 		t.Fatalf("%d columns, want 8: a title has lost its question", len(faults))
 	}
-	for _, r := range rows {
+	const step = 101 // a prime, so that a few rows differ in every setting, and enough rows are all rows
+	for n := range min(len(rows), sweep.Runs(t, 40)) {
+		r := rows[n*step%len(rows)]
 		for i := range faults {
 			if f := &faults[i]; f.Applies(r) {
 				if p, err := matrix.Plan(r, f, 1); err != nil || p.ELR != (r.Get(plan.ELRFeature) == "1") || len(p.Actions) > 0 { // no groups, as assumed
@@ -162,7 +165,7 @@ func TestAssumptionsNameTheirColumns(t *testing.T) {
 	} {
 		rows, _ := matrix.Rows(nil, []plan.Setting{{Key: c.key, Value: c.value}})
 		got := ""
-		if a := matrix.Assumptions(rows, matrix.Faults())[0]; a.ID == "plan.ELRFeature" {
+		if a := matrix.Assumptions(rows, matrix.Faults())[0]; a.ID == "elr" {
 			got = fmt.Sprint(regexp.MustCompile(`are o(n|ff)`).FindString(a.Text), " ", a.Affects)
 		}
 		if got != c.want {

@@ -7,6 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
+
+	"trial/sim/testkit/sweep"
 )
 
 // fill sets every field of a kmsg struct to a random value.
@@ -64,6 +66,7 @@ func fill(t *rapid.T, v reflect.Value, depth int) {
 // The shapes match kmsg's encoding: for every key and version a message with random values in all
 // fields passes the guard completely.
 func TestShapesCoverEveryMessage(t *testing.T) {
+	sweep.Checks(t, 25)
 	for key := int16(0); key <= kmsg.MaxKey; key++ {
 		newest, ok := MaxVersion(key)
 		if !ok {

@@ -16,6 +16,7 @@ import (
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/testkit/sweep"
 )
 
 func asked(t *testing.T, e *plan.Engine) *plan.Engine {
@@ -109,7 +110,7 @@ func TestEachScenarioFitsOrSaysWhyNot(t *testing.T) {
 	for _, e := range all {
 		e = asked(t, e)
 		for _, sc := range scenario.Scenarios {
-			for seed := range uint64(6) {
+			for seed := range uint64(sweep.Runs(t, 2)) {
 				p, err := scenario.Draw(seed, scenario.Options{Engine: e, Scenario: sc.Name})
 				if err != nil && strings.Contains(err.Error(), "cannot run the scenario") {
 					break

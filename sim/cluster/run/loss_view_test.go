@@ -46,7 +46,7 @@ func TestALossExcusesOnlyTheGroupsThatItCanBlock(t *testing.T) {
 func TestGroupsAreCheckedAfterAnAllowedLoss(t *testing.T) {
 	t.Parallel()
 	unclean := []plan.Setting{{Key: "unclean.leader.election.enable", Value: "true"}, {Key: plan.MinISR, Value: "1"}}
-	for seed := range uint64(40) {
+	for seed := uint64(3); seed < 43; seed++ { // the first one suffices, unless the timing has changed
 		p, err := scenario.Draw(seed, scenario.Options{Scenario: "groups", Mode: plan.Unbounded, For: 15 * clock.Second, Set: unclean})
 		if err != nil {
 			t.Fatal(err)

@@ -1,14 +1,30 @@
 package scenario
 
 import (
+	"fmt"
 	"slices"
+	"sync"
 	"testing"
 
 	"trial/client"
 	"trial/clock"
 	"trial/faults"
 	"trial/sim/cluster/plan"
+	"trial/sim/testkit/sweep"
 )
+
+// corePlans has the default run's plan for each seed below 1000. Tests must not change them.
+var corePlans = sync.OnceValue(func() []plan.Plan {
+	plans := make([]plan.Plan, 1000)
+	for seed := range plans {
+		p, err := Draw(uint64(seed), Options{Scenario: plan.Core})
+		if err != nil {
+			panic(fmt.Sprintf("seed %d: %v", seed, err))
+		}
+		plans[seed] = p
+	}
+	return plans
+})
 
 func TestPlansOfCoreWithGroupsHaveTransactionsAndStallAMember(t *testing.T) {
 	for _, e := range []*plan.Engine{nil, newest, middle, oldest} {
@@ -38,7 +54,7 @@ func TestEachSubjectFitsTheOptions(t *testing.T) {
 		{NoClients: true}, {Set: []plan.Setting{{Key: plan.TxnFeature, Value: "1"}}},
 	} {
 		o.Scenario = plan.Core
-		for seed := range uint64(4 * len(subjects)) {
+		for seed := range uint64(sweep.Runs(t, 1) * len(subjects)) {
 			if _, err := Draw(seed, o); err != nil {
 				t.Errorf("seed %d with %+v: %v", seed, o, err)
 			}
@@ -58,10 +74,20 @@ func TestCoreKeepsTheTombstonesOfTransactionalIDsAndMembers(t *testing.T) {
 
 func TestCoreKeepsTheFaultBudgetWithOneInSyncReplica(t *testing.T) {
 	keepsOne := func(c plan.Client) bool { return c.MinISR < 2 && (c.Throttle != 0 || c.Anew != 0) }
-	for seed := range uint64(500) {
-		p, err := Draw(seed, Options{Scenario: plan.Core})
-		if err != nil || p.ELR && p.MinISR(p.Topics[0].Name) < 2 || slices.ContainsFunc(p.Clients, keepsOne) {
-			t.Errorf("seed %d: %v\n%s", seed, err, p)
+	for seed, p := range corePlans() {
+		if p.ELR && p.MinISR(p.Topics[0].Name) < 2 || slices.ContainsFunc(p.Clients, keepsOne) {
+			t.Errorf("seed %d:\n%s", seed, p)
+		}
+	}
+}
+
+func TestProducersThatShareATransactionalIDKeepTheirRelease(t *testing.T) {
+	for seed, p := range corePlans() {
+		for _, c := range p.Clients {
+			shared := slices.ContainsFunc(p.Clients, func(o plan.Client) bool { return c.TxnID != 0 && o.TxnID == c.TxnID && o.Name != c.Name })
+			if v := c.Versions(); shared && v[0].Release != v[len(v)-1].Release {
+				t.Errorf("seed %d: %s changes its release", seed, c.Name)
+			}
 		}
 	}
 }

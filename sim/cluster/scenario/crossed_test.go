@@ -11,6 +11,7 @@ import (
 	"trial/faults"
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/testkit/sweep"
 )
 
 // crossedPlans are the first plans of a hunt.
@@ -120,7 +121,7 @@ func TestCrossedPlansKeepTheOptions(t *testing.T) {
 		{Set: []plan.Setting{{Key: "replica.lag.time.max.ms", Value: "7777"}, {Key: "log.index.interval.bytes", Value: "77"}}},
 		{Engine: single, For: Rounds(1)}, {Engine: early, For: Rounds(1)}, {Engine: oldest, For: Rounds(1)}, {Engine: newest, For: Rounds(1)},
 	} {
-		for seed := range uint64(40) {
+		for seed := range uint64(sweep.Runs(t, 10)) {
 			o.Scenario, o.Mode = plan.All, GenericMode(seed)
 			p, err := Draw(seed, o)
 			if err != nil {

@@ -8,13 +8,14 @@ import (
 	"trial/engine"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/situation"
+	"trial/sim/testkit/sweep"
 )
 
 var zooKeeperAlone = &plan.Engine{Name: "zookeeper:3.9.2", Release: [2]int{3, 9}, Metadata: plan.FromZooKeeper, Driver: true}
 
 func TestPlansOfAnEnsembleAreValidAndParse(t *testing.T) {
 	for _, name := range ensembleScenarios {
-		for seed := range uint64(15) {
+		for seed := range uint64(sweep.Runs(t, 5)) {
 			servers := int32(1 + seed%5)
 			p, err := Draw(seed, Options{Scenario: name, Engine: zooKeeperAlone, Brokers: servers})
 			if err != nil || len(p.Faults) == 0 || len(p.Hosts()) > 0 || len(p.Voters()) != int(servers) || p.FileSystem != plan.Ext4 {

@@ -10,11 +10,7 @@ import (
 
 func TestTheDefaultRunActsInsideFaultsAndHasLongTimeouts(t *testing.T) {
 	counts := map[string]int{}
-	for seed := range uint64(500) {
-		p, err := Draw(seed, Options{Scenario: plan.Core})
-		if err != nil {
-			t.Fatal(err)
-		}
+	for seed, p := range corePlans()[:500] {
 		anyClient := func(is func(plan.Client) bool) bool { return slices.ContainsFunc(p.Clients, is) }
 		for name, has := range map[string]bool{
 			"a triggered restart":      slices.ContainsFunc(p.Faults, faults.Fault.Anchored),

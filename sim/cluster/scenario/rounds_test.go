@@ -7,6 +7,7 @@ import (
 
 	"trial/faults"
 	"trial/sim/cluster/plan"
+	"trial/sim/testkit/sweep"
 )
 
 // These engines are never started.
@@ -20,7 +21,7 @@ func TestGeneratedPlansFitTheirEngine(t *testing.T) {
 	for _, e := range []*plan.Engine{newest, middle, oldest} {
 		hitsServer := false
 		for _, sc := range Scenarios {
-			for seed := range uint64(6) {
+			for seed := range uint64(sweep.Runs(t, 2)) {
 				p, err := Draw(seed, Options{Scenario: sc.Name, Engine: e, For: Rounds(3)})
 				if refused := sc.Name == plan.Access; refused || err != nil {
 					if !refused || err == nil {

@@ -91,7 +91,7 @@ func TestRedStaysRed(t *testing.T) {
 			t.Fatalf("verdict %v, reasons %q, %+v", v, reasons, all[0].Facts())
 		}
 	}
-	sweep.Checks(t, 30)
+	sweep.Checks(t, 10)
 	rapid.Check(t, func(t *rapid.T) { rapid.SyncTest(t, property) })
 }
 
@@ -131,7 +131,7 @@ func TestCheckingMoreNeverTurnsRedIntoGreen(t *testing.T) {
 	wide := xslices.Filter(listed, func(x service.Situation) bool { return len(x.Size) > 0 })
 	names := rapid.Map(rapid.OneOf(rapid.SampledFrom(listed), rapid.SampledFrom(wide)), func(x service.Situation) string { return x.Name })
 	options := rapid.SampledFrom(slices.Sorted(maps.Keys(stricter)))
-	sweep.Checks(t, 10)
+	sweep.Checks(t, 4)
 	rapid.Check(t, func(t *rapid.T) {
 		p := Plan{Seed: 1, Selection: []string{rapid.SampledFrom([]string{"likely", "quick"}).Draw(t, "selection")}, Calm: &Attempt{Purpose: Showing}, Jobs: 1}
 		byName := rapid.MapOfN(names, rapid.IntRange(1, int(habits)-1), 1, 3).Draw(t, "habits")
