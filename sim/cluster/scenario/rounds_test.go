@@ -7,7 +7,6 @@ import (
 
 	"trial/faults"
 	"trial/sim/cluster/plan"
-	"trial/sim/testkit/sweep"
 )
 
 // These engines are never started.
@@ -21,7 +20,7 @@ func TestGeneratedPlansFitTheirEngine(t *testing.T) {
 	for _, e := range []*plan.Engine{newest, middle, oldest} {
 		hitsServer := false
 		for _, sc := range Scenarios {
-			for seed := range uint64(sweep.Runs(t, 2)) {
+			for seed := range uint64(6) {
 				p, err := Draw(seed, Options{Scenario: sc.Name, Engine: e, For: Rounds(3)})
 				if refused := sc.Name == plan.Access; refused || err != nil {
 					if !refused || err == nil {

@@ -91,7 +91,7 @@ func TestRedStaysRed(t *testing.T) {
 			t.Fatalf("verdict %v, reasons %q, %+v", v, reasons, all[0].Facts())
 		}
 	}
-	sweep.Checks(t, 10)
+	sweep.Checks(t, 30)
 	rapid.Check(t, func(t *rapid.T) { rapid.SyncTest(t, property) })
 }
 
