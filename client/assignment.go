@@ -96,7 +96,6 @@ type completedFetch struct {
 	arrival uint64       // see pollState.arrivals
 	aborted []abortedTxn // by first offset, without those before the current batch
 	inTxn   []int64      // ids of producers with an open aborted transaction at the current batch
-	hw      int64        // mutant SYN-L6: the high watermark in the same response
 
 	batch record.Batch // being delivered, nil between batches
 	iter  record.Iter

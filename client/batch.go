@@ -42,8 +42,6 @@ type batch struct {
 	reset      bool  // its sequence number has changed since the last attempt (sequenceHasBeenReset)
 	renumbered bool  // sent again with another sequence number while its outcome was unknown
 	disputed   bool  // the same, after a broker had reported in its last response that the log lacks the batch
-
-	untracked bool // mutant EXT-19
 }
 
 func (b *batch) add(m *Message) {

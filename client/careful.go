@@ -9,7 +9,7 @@ package client
 // new one the broker could not recognize a duplicate.
 func (p *Producer) resolveSequencesCarefully() {
 	for _, q := range p.queues {
-		if len(q.sent) > 0 && !(q.seq.renumber && p.bugIDM09()) {
+		if len(q.sent) > 0 {
 			continue
 		}
 		if _, some := q.outstanding(); !some {
@@ -27,8 +27,7 @@ func (p *Producer) resolveSequencesCarefully() {
 			p.bumpEpoch()
 		}
 		if p.pid >= 0 {
-			q.seq.restart(p.pid, p.epoch, p.bugIDM09All(q, q.retries()))
-			p.bugIDM09Forget(q)
+			q.seq.restart(p.pid, p.epoch, q.retries())
 		}
 	}
 }
@@ -64,7 +63,7 @@ func (p *Producer) maySendCarefully(q *sendQueue, b *batch) bool {
 	// The broker recognizes only the last five batches of a producer. A limit on the batches in
 	// flight, as in Java's client, is not enough: while one batch is retried, later batches that are
 	// acknowledged at once would remove it from those five.
-	return q.numbered-oldest < rememberedBatches && (!p.cfg.FirstBatchAlone || s.lastAcked >= 0 || p.bugIDM08())
+	return q.numbered-oldest < rememberedBatches && (!p.cfg.FirstBatchAlone || s.lastAcked >= 0)
 }
 
 // retryCarefully handles an error about sequence numbers. It returns whether b is sent again, and

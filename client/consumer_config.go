@@ -48,8 +48,6 @@ type ConsumerConfig struct {
 	ReuseFetches bool
 	// OnError, if set, is called for errors that a retry alone may not resolve.
 	OnError func(topic string, partition int32, offset int64, err error)
-	// Mutant names a mutant of package mutant.
-	Mutant string
 }
 
 // Record is one consumed record. Key and Value alias a buffer of the consumer.

@@ -13,7 +13,7 @@ func newCompletedFetch(a *assignment, p *kmsg.FetchResponseTopicPartition, fr *r
 	fr.refs++
 	c := &a.fetched
 	a.k.poll.arrivals++
-	*c = completedFetch{frame: fr, data: p.RecordBatches, arrival: a.k.poll.arrivals, hw: p.HighWatermark, inTxn: c.inTxn[:0]}
+	*c = completedFetch{frame: fr, data: p.RecordBatches, arrival: a.k.poll.arrivals, inTxn: c.inTxn[:0]}
 	if committed {
 		for _, t := range p.AbortedTransactions {
 			c.aborted = append(c.aborted, abortedTxn{t.ProducerID, t.FirstOffset})
@@ -96,9 +96,7 @@ func (k *Consumer) step(a *assignment) int {
 		return 1
 	}
 	if !ok { // after compaction the batch may end after its last record
-		if !k.bugEXT20(a, c.batch.NextOffset()) {
-			a.readTo(max(a.offset, c.batch.NextOffset()), c.batch.LeaderEpoch())
-		}
+		a.readTo(max(a.offset, c.batch.NextOffset()), c.batch.LeaderEpoch())
 		c.batch = nil
 		return 0
 	}
@@ -123,7 +121,6 @@ func (k *Consumer) step(a *assignment) int {
 func (k *Consumer) nextBatch(a *assignment, c *completedFetch) int {
 	b, rest, err := record.Next(c.data)
 	if errors.Is(err, record.ErrShort) { // the broker truncates the last batch at the size limit
-		k.bugSynL6(a, c)
 		k.dropCompleted(a)
 		return 0
 	}
@@ -143,12 +140,9 @@ func (k *Consumer) nextBatch(a *assignment, c *completedFetch) int {
 	}
 	if skip := c.skips(b); b.Control() || skip {
 		if b.Control() {
-			k.bugBLD13(c, b)
 			c.endTxn(b.ProducerID())
 		}
-		if !k.bugEXT20(a, b.NextOffset()) {
-			a.readTo(b.NextOffset(), b.LeaderEpoch())
-		}
+		a.readTo(b.NextOffset(), b.LeaderEpoch())
 		return 1
 	}
 	records, err := b.Records(a.plain)

@@ -6,24 +6,12 @@ package client
 // sendable reports whether the first batch of q is ready, so that a request is sent
 // (RecordAccumulator.batchReady).
 func (p *Producer) sendable(q *sendQueue) bool {
-	i := p.turnOf(q)
-	if i < 0 || p.backsOff(q, q.waiting[i]) {
+	if len(q.waiting) == 0 || p.muted(q) || p.backsOff(q, q.waiting[0]) {
 		return false
 	}
-	b := q.waiting[i]
+	b := q.waiting[0]
 	return len(q.waiting) > 1 || b.closed || p.flushing || p.exhausted || p.txn != nil && p.txn.ending != nil ||
 		!p.h.Now().Before(b.created.Add(p.cfg.Linger))
-}
-
-// turnOf returns the index of the batch that is sent next, -1 if there is none.
-func (p *Producer) turnOf(q *sendQueue) int {
-	switch {
-	case len(q.waiting) == 0 || p.muted(q):
-		return -1
-	case p.bugCLI03(q):
-		return 1
-	}
-	return 0
 }
 
 // muted reports whether the partition must wait for the response to its last batch. This is so with
@@ -44,23 +32,23 @@ func (p *Producer) leaderMoved(q *sendQueue, b *batch) bool {
 // head returns the batch of q to send now, nil if there is none. If stop is true, the request gets
 // no batches of the partitions after q either. That is a weakness of Java's client: a partition
 // that waits for its sequence numbers delays the other partitions of its leader.
-func (p *Producer) head(q *sendQueue) (i int, b *batch, stop bool) {
-	if i = p.turnOf(q); i < 0 {
-		return 0, nil, false
+func (p *Producer) head(q *sendQueue) (b *batch, stop bool) {
+	if len(q.waiting) == 0 || p.muted(q) {
+		return nil, false
 	}
-	b = q.waiting[i]
+	b = q.waiting[0]
 	if p.backsOff(q, b) || p.txn != nil && !p.txn.maySend(q) {
-		return 0, nil, false
+		return nil, false
 	}
 	switch {
 	case !p.cfg.EnableIdempotence:
-		return i, b, false
+		return b, false
 	case p.cfg.Careful:
 		if !p.maySendCarefully(q, b) {
-			return 0, nil, false
+			return nil, false
 		}
 	case !p.maySend(q, b):
-		return 0, nil, true
+		return nil, true
 	}
-	return i, b, false
+	return b, false
 }

@@ -187,7 +187,6 @@ func (m *Member) find() {
 			return
 		}
 		if code != codeNone {
-			m.finding = m.bugBLD10()
 			m.retry()
 			if code == kerr.GroupAuthorizationFailed.Code && m.denied != nil {
 				m.denied(kafkaError(code))

@@ -30,8 +30,7 @@ type classicMember struct {
 	joinSent            clock.Instant      // when it sent the JoinGroup request for that generation
 	lastHeartbeat       clock.Instant
 	heartbeatInFlight   bool
-	offsetFetchInFlight bool          // an OffsetFetch request is in flight
-	offsetsSince        clock.Instant // for the mutant BLD-14: when it began to read committed offsets
+	offsetFetchInFlight bool // an OffsetFetch request is in flight
 
 	rebalancing bool          // see Member.Rebalancing
 	prepared    bool          // beforeJoin was called for this rebalance
@@ -132,8 +131,6 @@ func (m *classicMember) onOffsets(r *Reply) {
 		m.fails = 0
 		m.startReading(offsets)
 	case m.handleRemoval(code):
-	case m.bugBLD14(code):
-		m.startReading(nil)
 	case code == kerr.UnstableOffsetCommit.Code:
 		m.h.Probe("client.group.unstable-offset")
 		m.retry()
@@ -276,7 +273,7 @@ func (m *classicMember) leave(then func()) {
 // commitFailed handles a failed commit of the current generation: its code may mean that the member is
 // no longer in the group.
 func (m *classicMember) commitFailed(c *commit, code int16) {
-	if m.generation == c.req.Generation && m.phase == stable && !m.revoking || m.bugGRP15(c, code) {
+	if m.generation == c.req.Generation && m.phase == stable && !m.revoking {
 		m.handleRemoval(code)
 	}
 }

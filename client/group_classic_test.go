@@ -11,8 +11,8 @@ import (
 	"trial/clock"
 )
 
-func joined(t *testing.T, mutant string, change func(*client.GroupConfig)) *memberTest {
-	return assignedWith(t, mutant, func(cfg *client.GroupConfig) {
+func joined(t *testing.T, change func(*client.GroupConfig)) *memberTest {
+	return assigned(t, func(cfg *client.GroupConfig) {
 		cfg.Protocol, cfg.SessionTimeout, cfg.HeartbeatInterval = client.ClassicProtocol, 2*clock.Second, 600*clock.Millisecond
 		if change != nil {
 			change(cfg)
@@ -23,7 +23,7 @@ func joined(t *testing.T, mutant string, change func(*client.GroupConfig)) *memb
 // A member sends heartbeats from its first generation on: while it waits for committed offsets,
 // while it reads, and during a revocation.
 func TestAMemberSendsHeartbeatsWhileItWaits(t *testing.T) {
-	s := joined(t, "", nil)
+	s := joined(t, nil)
 	s.slow, s.f.open = clock.Second, true
 	read := "offsets of [0 1 2] in epoch -1"
 	s.after(100*clock.Millisecond, "m1 joins 1", "m1 asks in 1", read)
@@ -41,7 +41,7 @@ func TestAMemberSendsHeartbeatsWhileItWaits(t *testing.T) {
 
 // A coordinator ends a waiting JoinGroup with this error when it converts the group.
 func TestAMemberJoinsAgainAfterRebalanceInProgress(t *testing.T) {
-	s := joined(t, "", nil)
+	s := joined(t, nil)
 	s.f.nextJoin = kerr.RebalanceInProgress.Code
 	s.w.runUntil(clock.Instant(clock.Second), nil)
 	if !slices.Contains(s.f.log, "m1 joins 1") || s.f.nextJoin != 0 {
@@ -53,7 +53,7 @@ func TestAMemberJoinsAgainAfterRebalanceInProgress(t *testing.T) {
 // metadata, and assigns again if the update came too early to have this topic
 // (ConsumerCoordinator.updateGroupSubscription, rejoinNeededOrPending).
 func TestTheGroupLeaderLearnsTopicsOfOtherMembers(t *testing.T) {
-	s := joined(t, "", nil)
+	s := joined(t, nil)
 	s.w.cluster.create("u", 2)
 	meta := kmsg.ConsumerMemberMetadata{Version: 1, Topics: []string{"u"}, Generation: -1}
 	other := kmsg.NewJoinGroupResponseMember()

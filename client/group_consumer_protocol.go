@@ -270,7 +270,6 @@ func (m *consumerMember) resolve() (has []idPartition, names []TopicPartition) {
 	if m.namesMissing {
 		m.h.Probe("client.group.unnamed-topic")
 		m.k.c.RequestUpdate()
-		m.namesMissing = !m.bugGRP10()
 	}
 	return has, names
 }
@@ -379,7 +378,7 @@ func (m *consumerMember) halt() {}
 
 // leave sends one last heartbeat and does not retry it.
 func (m *consumerMember) leave(then func()) {
-	if m.coordinator < 0 || m.generation < 0 || m.bugBLD11() {
+	if m.coordinator < 0 || m.generation < 0 {
 		then()
 		return
 	}

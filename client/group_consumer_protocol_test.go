@@ -25,18 +25,13 @@ type memberTest struct {
 }
 
 func assigned(t *testing.T, change func(*client.GroupConfig), say ...heartbeatReply) *memberTest {
-	return assignedWith(t, "", change, say...)
-}
-
-// assignedWith starts a member with a mutant.
-func assignedWith(t *testing.T, mutant string, change func(*client.GroupConfig), say ...heartbeatReply) *memberTest {
 	s := &memberTest{t: t, w: newWorld(t, 1, 3)}
 	for _, p := range s.w.cluster.create("t", 3).parts {
 		p.fill(30)
 	}
 	s.f = &s.w.cluster.group
 	s.f.replies = say
-	s.r = startConsumer(s.w, func(cfg *client.ConsumerConfig) { cfg.Mutant = mutant })
+	s.r = startConsumer(s.w, nil)
 	cfg := client.DefaultGroupConfig("g", "t")
 	cfg.Protocol, cfg.MaxPollInterval = client.ConsumerProtocol, 5*clock.Second
 	tell := func(what string, parts []client.TopicPartition) {

@@ -149,7 +149,6 @@ func (m *classicMember) reportSettled() {
 
 // assign computes the assignments of all members, with the strategy that the coordinator has chosen.
 func (m *classicMember) assign(members []assignor.Member, strategy *string) ([]kmsg.SyncGroupRequestGroupAssignment, int16) {
-	m.bugGRP13(members)
 	if m.cfg.Assign != nil {
 		given, more := m.assignByFunc(members)
 		m.mustRejoin = more
@@ -273,7 +272,6 @@ func (m *classicMember) applyAssignment(data []byte) {
 	}
 	slices.SortStableFunc(given, ByTopic)
 	m.storeAssignment(given)
-	m.bugEXT22()
 	// From here on commits use the new generation. Another member may own the revoked partitions in
 	// it, so their last commits had to use the old one.
 	m.lastHeartbeat, m.generation, m.since = m.h.Now(), m.joinedGeneration, m.joinSent
@@ -286,7 +284,6 @@ func (m *classicMember) applyAssignment(data []byte) {
 	take := func() {
 		m.pending = slices.DeleteFunc(given, func(p TopicPartition) bool { return slices.Contains(m.owned, p) })
 		m.phase = fetchingOffsets
-		m.bugBLD14Started()
 		m.soon()
 	}
 	if len(revoked) == 0 {

@@ -20,7 +20,7 @@ func TestAMemberSendsANewSubscriptionAtOnce(t *testing.T) {
 
 // A cooperative member keeps its partitions during a rebalance, but not those of a topic that it has unsubscribed from.
 func TestAClassicMemberRevokesUnsubscribedTopicsBeforeItJoins(t *testing.T) {
-	s := joined(t, "", func(cfg *client.GroupConfig) { cfg.Assignor = client.CooperativeSticky })
+	s := joined(t, func(cfg *client.GroupConfig) { cfg.Assignor = client.CooperativeSticky })
 	s.w.runUntil(clock.Instant(clock.Second), nil)
 	s.f.log = nil
 	s.m.Subscribe(nil, false)

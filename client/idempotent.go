@@ -16,7 +16,7 @@ import "trial/checks/history"
 func (q *sendQueue) oldest() *batch {
 	var oldest *batch
 	for _, b := range q.sent {
-		if b.sequenced && !b.done && !b.bugEXT19Removed() && (oldest == nil || b.before(oldest)) {
+		if b.sequenced && !b.done && (oldest == nil || b.before(oldest)) {
 			oldest = b
 		}
 	}
@@ -24,7 +24,7 @@ func (q *sendQueue) oldest() *batch {
 		if !b.sequenced {
 			break
 		}
-		if !b.bugEXT19Removed() && (oldest == nil || b.before(oldest)) {
+		if oldest == nil || b.before(oldest) {
 			oldest = b
 		}
 	}
@@ -87,12 +87,12 @@ func (q *sendQueue) inFlight() (list []*batch) {
 		list[at] = b
 	}
 	for _, b := range q.sent {
-		if b.sequenced && !b.done && !b.bugEXT19Removed() {
+		if b.sequenced && !b.done {
 			insert(b)
 		}
 	}
 	for _, b := range q.waiting {
-		if b.sequenced && !b.bugEXT19Removed() {
+		if b.sequenced {
 			insert(b)
 		}
 	}
@@ -115,7 +115,7 @@ func (p *Producer) bumpEpoch() {
 func (p *Producer) maySend(q *sendQueue, b *batch) bool {
 	s, oldest := &q.seq, q.oldest()
 	if b.sequenced {
-		return b.bugEXT19Removed() || b.seq == oldest.seq // retries are sent one by one, in order
+		return b.seq == oldest.seq // retries are sent one by one, in order
 	}
 	stale := s.pid != p.pid || s.epoch != p.epoch
 	if oldest != nil && stale || s.unresolved >= 0 {
@@ -129,12 +129,10 @@ func (p *Producer) maySend(q *sendQueue, b *batch) bool {
 
 // startSequence starts the current producer epoch in a partition that has no batch in flight.
 func (p *Producer) startSequence(s *sequence) {
-	fresh, next := s.pid < 0, s.next
+	fresh := s.pid < 0
 	s.restart(p.pid, p.epoch, nil)
 	if fresh {
 		s.first, s.next = p.cfg.FirstSequence, p.cfg.FirstSequence
-	} else {
-		p.bugIDM10(s, next)
 	}
 }
 

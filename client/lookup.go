@@ -17,13 +17,12 @@ type positionQuery struct {
 	gen           int64
 	state         fetchState // needsOffset or validating
 	leader, epoch int32
-	asked         int64 // for the mutant EXT-21: assignment.query
 }
 
 // query adds a partition to the next offset request for its leader.
 func (k *Consumer) query(a *assignment, leader, epoch int32) {
 	a.offsetInFlight = true
-	k.queries = append(k.queries, positionQuery{a, a.gen, a.state, leader, epoch, a.query})
+	k.queries = append(k.queries, positionQuery{a, a.gen, a.state, leader, epoch})
 }
 
 // sendQueries sends one request of each kind to each leader (OffsetFetcher.groupListOffsetRequests,
@@ -59,7 +58,7 @@ func (k *Consumer) lookUp(queries []positionQuery) {
 	}
 	k.c.Do(queries[0].leader, req, func(r *Reply) {
 		for _, q := range queries {
-			if !k.obsolete(q) || k.bugEXT21(q) {
+			if !k.obsolete(q) {
 				k.onOffset(q.a, q.epoch, r)
 			}
 		}

@@ -87,7 +87,7 @@ func (p *Producer) sendTo(n *node) bool {
 			continue
 		}
 		n.drain = at
-		at, b, stop := p.head(q)
+		b, stop := p.head(q)
 		if stop {
 			break
 		}
@@ -99,7 +99,7 @@ func (p *Producer) sendTo(n *node) bool {
 			break
 		}
 		size += b.b.Len()
-		q.take(at)
+		q.take(0)
 		q.sent = append(q.sent, b)
 		call.batches, call.queues = append(call.batches, b), append(call.queues, q)
 	}
@@ -279,7 +279,6 @@ func findResult(resp *kmsg.ProduceResponse, q *sendQueue, id TopicID) produceRes
 
 // onResult completes a batch or queues it for another attempt.
 func (p *Producer) onResult(q *sendQueue, b *batch, a produceResult) {
-	p.bugEXT19(q, b)
 	outcome := produceOutcome(a.code, b.attempts == 1)
 	b.answered(a.code, outcome)
 	if p.cfg.Careful && a.code == codeMessageTooLarge {

@@ -243,7 +243,7 @@ func (p *Producer) failBatch(q *sendQueue, b *batch, err error, adjust bool) {
 	switch {
 	case !b.sequenced || err == ErrAborted:
 	case p.cfg.Careful:
-		q.seq.onFailed(b, outcome == history.Fail || p.bugIDM09())
+		q.seq.onFailed(b, outcome == history.Fail)
 	default:
 		b.done = true // no longer in flight
 		p.failed(q, b, codeOf(err), adjust)
@@ -276,9 +276,7 @@ func (p *Producer) expire() {
 			if !late {
 				err = ErrTopicRecreated
 			}
-			if !p.bugSynV8(b) {
-				p.failBatch(q, b, err, false)
-			}
+			p.failBatch(q, b, err, false)
 			p.recycle(b)
 		}
 		expired := func(b *batch) bool { return !b.done && !now.Before(b.created.Add(p.cfg.DeliveryTimeout)) }
@@ -302,7 +300,6 @@ func (p *Producer) expire() {
 // the same sequence numbers (Sender.topicIdsForBatches).
 func (p *Producer) recreated(q *sendQueue) bool {
 	t := p.topicMeta(q.topic)
-	p.bugEXT15(q, t)
 	if t == nil || t.id == q.id || t.id == (TopicID{}) {
 		return false
 	}

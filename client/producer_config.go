@@ -63,8 +63,6 @@ type ProducerConfig struct {
 	// OnSpace, if set, is called when buffer memory is free again after Send has returned
 	// ErrBufferFull.
 	OnSpace func()
-	// Mutant names a mutant of package mutant.
-	Mutant string
 }
 
 // DefaultProducerConfig returns Kafka's defaults (4.x).

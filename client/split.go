@@ -21,7 +21,7 @@ func (p *Producer) splitBatch(q *sendQueue, b *batch) {
 		if b.sequenced {
 			part.setSequence(b.pid, b.epoch, seq)
 			part.ordinal, seq = b.ordinal, part.nextSeq()
-			if p.txn != nil && !p.bugBLD33() {
+			if p.txn != nil {
 				part.b.SetTransactional()
 			}
 		}

@@ -232,9 +232,7 @@ func (t *txn) onMessagesFailed(code int16) {
 		t.fatal(code)
 	default:
 		t.bump = true // the sequence numbers of the failed batches are missing
-		if !t.bugBLD15(code) {
-			t.mustAbort()
-		}
+		t.mustAbort()
 	}
 }
 

@@ -91,7 +91,7 @@ func Parse(text string) (File, error) {
 var rows = xslices.Map(checks.LossCases(), func(c checks.LossCase) string { return c.Name })
 
 // Run runs the plan twice and returns an error if the result is not as expected. A plan with a mutant needs a binary
-// built with the tag mutants.
+// built with the overlay of tools/mutants.
 func (f *File) Run() error {
 	r := run.Verify(f.Plan, run.RunOptions{})
 	return expect.Result(&r, f.Expect, f.Loses, f.Reaches)

@@ -31,7 +31,6 @@ func (w *consumer) boot() (err error) {
 	cfg.ReadCommitted = w.cfg.Committed
 	cfg.ReuseFetches = true
 	cfg.OnRecord, cfg.OnPosition, cfg.OnFetch, cfg.OnError = w.onRecord, w.onPosition, w.onFetch, w.onError
-	cfg.Mutant = w.run.Mutant
 	w.k, err = client.NewConsumer(w.h, cfg)
 	w.sessions, w.fetches = make([]int32, w.numParts()), make([]history.Fetches, w.numParts())
 	w.received = make([]history.Redeliveries, w.numParts())

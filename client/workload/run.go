@@ -33,8 +33,6 @@ type Run struct {
 	NoIdempotence bool
 	// NoFetchWait makes the fetches of consumers ask for no wait. The network must then keep them from spinning.
 	NoFetchWait bool
-	// Mutant names a mutant of the clients, see package mutant.
-	Mutant string
 	// Names replace the names that clients use by default: the groups g1, g2 ..., the transactional ids x1,
 	// x2 ..., the group instance ids i101, i102 ... (by node), and the client ids, which are the roles.
 	Names map[string]string

@@ -140,7 +140,6 @@ func (p *program) producerConfig(s *SendSettings) client.ProducerConfig {
 	override(&cfg.BatchSize, s.BatchBytes)
 	override(&cfg.DeliveryTimeout, s.Delivery)
 	cfg.Careful, cfg.FirstBatchAlone = s.Careful, s.firstAlone()
-	cfg.Mutant = p.run.Mutant
 	cfg.EnableIdempotence = !p.run.NoIdempotence
 	return cfg
 }

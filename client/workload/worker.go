@@ -132,7 +132,7 @@ func (w *worker) boot() error {
 		cfg.MaxVersions = append(slices.Clone(cfg.MaxVersions), client.VersionCap{Key: int16(kmsg.JoinGroup), Max: 0})
 	}
 	cfg.Stream += strconv.Itoa(w.incarnations)
-	cfg.OnRecord, cfg.OnPosition, cfg.Mutant = w.onRecord, w.onPosition, w.run.Mutant
+	cfg.OnRecord, cfg.OnPosition = w.onRecord, w.onPosition
 	var err error
 	if w.k, err = client.NewConsumer(w.h, cfg); err != nil {
 		return err

@@ -82,7 +82,7 @@ and the exit status is 3.`,
 	f.StringVar(&h.service, "try", "", "test the services in this simrun try `FILE`, such as trial.yaml")
 	f.StringArrayVar(&h.plan.set, "set", nil, "Kafka topic or broker config as `config=value`; repeatable")
 	f.StringVar(&h.plan.acks, "acks", "", "acks of every producer: 0, 1 or all (default: chosen by the seed)")
-	f.StringVar(&h.plan.mutant, "mutant", "", "`ID` of a mutant, a historical bug (needs a binary built with -tags mutants)")
+	f.StringVar(&h.plan.mutant, "mutant", "", "`ID` of a mutant, a historical bug (REP-01 needs -tags mutants; see go doc ./tools/mutants for the others)")
 	f.BoolVar(&h.unreached, "unreached", false, "at the end, list the rare code paths and rules that no run covered")
 	h.shards.register(f)
 	return cmd

@@ -29,16 +29,16 @@ func TestHuntOpensTheCorpusOfOtherScenarios(t *testing.T) {
 // A time has a unit, and a flag without effect is an error. The error names the help of the command.
 func TestHuntRejectsFlags(t *testing.T) {
 	for args, want := range map[string]string{
-		"--for 60":                "as in --for 30s",
-		"--for 1min":              "as in --for 30s",
-		"--image x":               "--image needs --manifest",
-		"--completions 3":         "--completions needs --manifest",
-		"--manifest --shard 0/3":  "give one of them",
-		"--manifest --claim x":    "--claim needs --corpus",
-		"-corpus x":               "did you mean --corpus?",
-		"--shard 20/20":           "0/20 to 19/20",
-		"--for 2d --seeds 3":      "give one of them",
-		"--seeds 1 --mutant REP1": "did you mean REP-01?",
+		"--for 60":                  "as in --for 30s",
+		"--for 1min":                "as in --for 30s",
+		"--image x":                 "--image needs --manifest",
+		"--completions 3":           "--completions needs --manifest",
+		"--manifest --shard 0/3":    "give one of them",
+		"--manifest --claim x":      "--claim needs --corpus",
+		"-corpus x":                 "did you mean --corpus?",
+		"--shard 20/20":             "0/20 to 19/20",
+		"--for 2d --seeds 3":        "give one of them",
+		"--seeds 1 --mutant REP-22": "./tools/mutants",
 	} {
 		code, _, errs := simrun(t, append([]string{"hunt"}, strings.Fields(args)...)...)
 		if code != cli.ExitUsage || !strings.Contains(trytest.Unbroken(errs), want) || !strings.Contains(errs, "Run 'simrun hunt --help'") {

@@ -59,7 +59,7 @@ func TestWrongUsageExitsTwoAndShowsAValidForm(t *testing.T) {
 		{[]string{"run", "--set", "no.such.key=1"}, "no.such.key"},
 		{[]string{"run", "--set", "segment.ms=soon"}, "segment.ms"},
 		{[]string{"run", "--jobs", "0"}, "at least one run"},
-		{[]string{"run", "--mutant", "REP-99"}, "did you mean REP-"},
+		{[]string{"run", "--mutant", "REP-22"}, "./tools/mutants"},
 		{[]string{"delivery", "--seeds", "0"}, "at least one seed"},
 		{[]string{"delivery", "--only", "twice"}, "choose from at-most-once/nothing"},
 		{[]string{"why", "3", "--futures", "1"}, "at least two"},

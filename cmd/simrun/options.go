@@ -76,7 +76,7 @@ func (p *planFlags) register(f *pflag.FlagSet) {
 	f.StringVar(&p.scenario, "scenario", cmp.Or(p.scenario, plan.Mixed), "`name` of a scenario (see simrun scenarios)")
 	f.StringArrayVar(&p.set, "set", nil, "Kafka topic or broker config as `config=value`; repeatable")
 	f.StringVar(&p.acks, "acks", "", "acks of every producer: 0, 1 or all (default: chosen by the seed)")
-	f.StringVar(&p.mutant, "mutant", "", "`ID` of a mutant, a historical bug (needs a binary built with -tags mutants)")
+	f.StringVar(&p.mutant, "mutant", "", "`ID` of a mutant, a historical bug (REP-01 needs -tags mutants; see go doc ./tools/mutants for the others)")
 }
 
 func (p *planFlags) options() (scenario.Options, error) {

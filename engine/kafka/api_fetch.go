@@ -105,7 +105,7 @@ func handleFetch(r *request) {
 		return
 	}
 	f.b.metrics.DelayedFetches++
-	f.deadline = r.arrived.Add(f.b.newPartitions.wait(f, clock.Ms(int64(req.MaxWaitMillis))) + f.bugSynV16())
+	f.deadline = r.arrived.Add(f.b.newPartitions.wait(f, clock.Ms(int64(req.MaxWaitMillis))))
 	f.timer.Parks = f.hasNothingToTell()
 	f.b.h.SetTimer(&f.timer, f.deadline)
 	r.conn.cancel = f.onCancel
@@ -286,16 +286,14 @@ func (f *delayedFetch) sessionSlot(p *session.Part, args *replica.FetchArgs, sam
 		p.Read = s
 	}
 	if same && s.of != nil && s.metadata == f.b.accessHash() && s.part != nil && s.hosted.phase == online {
-		s.args.ToEnd, s.corrupt = false, false
+		s.corrupt = false
 		if s.sameArgs = s.params == p.FetchParams; !s.sameArgs {
 			s.setParams(p.FetchParams)
-			f.bugREP19(s)
 		}
 		return s
 	}
 	f.fill(s, p.Key, p.FetchParams, args)
 	s.cached, s.of = p, f
-	f.bugREP19(s)
 	return s
 }
 
@@ -353,8 +351,6 @@ func (f *delayedFetch) readLogs(again bool) bool {
 			if !again && f.follower >= 0 {
 				s.part.FetchUnchanged(&s.args, f.idle.isHuge())
 			}
-			done = done || f.bugSynR6(s)
-			s.args.ToEnd = s.args.ToEnd || !again && s.res.AtEnd
 			continue
 		}
 		args := s.args
@@ -369,7 +365,6 @@ func (f *delayedFetch) readLogs(again bool) bool {
 			s.res = replica.FetchResult{Code: kerr.CorruptMessage.Code, HW: -1, LSO: -1, LogStart: -1, Preferred: -1}
 		}
 		f.needsLoad = f.needsLoad || s.res.Cold
-		s.args.ToEnd = s.args.ToEnd || !again && s.res.AtEnd
 		missing = max(missing-s.res.Available, 0)
 		if s.res.Bytes > 0 {
 			minOne = false

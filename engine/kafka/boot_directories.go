@@ -170,7 +170,7 @@ func (b *Broker) foundOf(p *hosted) (current, future []foundAt) {
 		case at.v.offline:
 		case !at.hasID:
 			b.discardDir(at.v.id, at.name)
-		case !b.belongs(at.foundDir, p):
+		case at.id != p.tp.ID:
 			b.renameAsStray(at.v.id, at.foundDir)
 		case at.future:
 			future = append(future, at)
@@ -179,9 +179,4 @@ func (b *Broker) foundOf(p *hosted) (current, future []foundAt) {
 		}
 	}
 	return current, future
-}
-
-// belongs reports whether a directory that existed at boot belongs to a partition.
-func (b *Broker) belongs(f *foundDir, p *hosted) bool {
-	return b.bugREP29(f.id == p.tp.ID)
 }

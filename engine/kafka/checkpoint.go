@@ -151,7 +151,7 @@ func (b *Broker) checkpointNow(v *volume, c *checkpoint) map[string]int64 {
 			keep(p.dir)
 		case p.vol != v.id || v.offline:
 		case p.phase == online:
-			offset := b.bugSyn16(c, p, c.offsetOf(p))
+			offset := c.offsetOf(p)
 			if c == &v.checkpoints.hw && p.log.Replacing() {
 				offset = min(offset, c.get(p.dir)) // the new value would include uncommitted records of the old log
 			}
@@ -296,8 +296,8 @@ func (b *Broker) capCheckpoint(p *hosted, done func()) {
 // is nothing to do. Otherwise it calls done in a later event.
 func (b *Broker) lowerCheckpoint(p *hosted, done func()) bool {
 	v := &b.volumes[p.vol]
-	p.cleaned = b.bugBLD25(p, min(p.cleaned, p.log.End())) // new records at the truncated offsets are dirty
-	over := func(c *checkpoint) bool { return b.bugEXT02(p, c, c.busy || c.get(p.dir) > c.offsetOf(p)) }
+	p.cleaned = min(p.cleaned, p.log.End()) // new records at the truncated offsets are dirty
+	over := func(c *checkpoint) bool { return c.busy || c.get(p.dir) > c.offsetOf(p) }
 	if v.offline || p.phase != online || !slices.ContainsFunc(v.checkpoints.all(), over) {
 		return false
 	}

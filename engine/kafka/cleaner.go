@@ -87,7 +87,7 @@ func (c *cleaner) findDirtiest(todo []*hosted, i int, best candidate) {
 // compaction.
 func (c *cleaner) dirtyPart(p *hosted) (clean.Dirty, bool) {
 	conf := c.b.topicConfig(p.tp.Topic)
-	stable := min(c.bugEXT01(p, p.log.Stable(p.part.HW())), max(c.b.volumes[p.vol].checkpoints.recovery.get(p.dir), 0))
+	stable := min(p.log.Stable(p.part.HW()), max(c.b.volumes[p.vol].checkpoints.recovery.get(p.dir), 0))
 	dirt := p.log.Dirt(p.cleaned, stable)
 	dirt.MinLagMs, dirt.MaxLagMs, dirt.MinDirty = conf.minLagMs, conf.maxLagMs, conf.minDirty
 	d := dirt.Dirty(c.b.h.WallMs())
@@ -124,7 +124,7 @@ func (c *cleaner) clean(p *hosted) {
 	}
 	c.current = p
 	p.log.Compact(&c.work, dirty, func(next int64, err error) {
-		c.busy, c.current = b.bugSyn26(), nil
+		c.busy, c.current = false, nil
 		switch {
 		case errors.Is(err, plog.ErrDamaged):
 			c.markUncleanable(p, next, err)

@@ -77,7 +77,7 @@ func (b *Broker) topicConfig(name string) *topicConf {
 	if c := b.topicConfs[name]; c != nil {
 		return c
 	}
-	topic := b.bugEXT03(name)
+	topic := name
 	if b.image.Resource(image.ResourceTopic, topic) == nil {
 		topic = ""
 	}
@@ -93,7 +93,7 @@ func (b *Broker) topicConfig(name string) *topicConf {
 }
 
 func (b *Broker) newTopicConf(topic string) *topicConf {
-	l := b.bugSyn15(b.lookup())
+	l := b.lookup()
 	long := func(name string) int64 { return l.Int(topic, name) }
 	segment := int32(long("segment.bytes"))
 	if own := long(configs.InternalSegmentBytes); own > 0 {
@@ -119,7 +119,6 @@ func (b *Broker) newTopicConf(topic string) *topicConf {
 			TimestampBeforeMaxMs: long("message.timestamp.before.max.ms"),
 			TimestampAfterMaxMs:  long("message.timestamp.after.max.ms"),
 			Exact:                true,
-			Mutant:               b.cfg.Mutant,
 		},
 		replica: replica.Settings{
 			MinISR:          int32(long("min.insync.replicas")),
@@ -169,15 +168,15 @@ func (b *Broker) onConfigs(changed []image.ResourceKey) {
 	}
 	for _, p := range b.parts.list {
 		if ofBrokers || slices.Contains(changed, image.ResourceKey{Type: image.ResourceTopic, Name: p.tp.Topic}) {
-			b.applyConfig(p, changed)
+			b.applyConfig(p)
 		}
 	}
 }
 
-func (b *Broker) applyConfig(p *hosted, changed []image.ResourceKey) {
+func (b *Broker) applyConfig(p *hosted) {
 	c := b.topicConfig(p.tp.Topic)
 	p.conf = c
-	if p.log != nil && !b.bugSyn14(changed, p, c.log) {
+	if p.log != nil {
 		p.log.SetConfig(c.log)
 	}
 	if p.future != nil {

@@ -28,17 +28,12 @@ func (b *Broker) updateCoordinator(p *hosted) {
 		return
 	}
 	leads := p.reg.Leader == b.cfg.NodeID
-	setting, machine := b.coordinators(p.tp.Topic)
 	if p.shard != nil && (!leads || p.shard.LeaderEpoch() != p.reg.LeaderEpoch) {
 		p.stopCoordinator()
-		b.bugGRP12(p, setting)
 	}
-	switch {
-	case !leads:
-	case p.shard == nil:
+	if leads && p.shard == nil {
+		setting, machine := b.coordinators(p.tp.Topic)
 		p.shard = coord.New(b.h, p.part, p.reg.LeaderEpoch, setting, machine)
-	default:
-		b.bugOFF14(p, setting)
 	}
 }
 
@@ -53,7 +48,7 @@ func (b *Broker) coordinators(topic string) (setting func() coord.Settings, mach
 		timeout, load, machine = "share.coordinator.write.timeout.ms", "share.coordinator.load.buffer.size", b.newShareCoordinator
 	}
 	return func() coord.Settings {
-		return coord.Settings{Timeout: b.settings.ms(timeout), LoadBytes: int(b.settings.long(load)), Mutant: b.cfg.Mutant}
+		return coord.Settings{Timeout: b.settings.ms(timeout), LoadBytes: int(b.settings.long(load))}
 	}, machine
 }
 
@@ -159,7 +154,7 @@ func (r *request) findCoordinator(kind int8, key string) kmsg.FindCoordinatorRes
 	}
 	leader := b.image.Broker(t.Partitions[coordinatorPartition(t, key)].Leader)
 	host, port, ok := r.endpoint(leader)
-	if !ok || leader.Fenced || b.bugSyn33(name, key) {
+	if !ok || leader.Fenced {
 		return refuse(kerr.CoordinatorNotAvailable.Code)
 	}
 	c.NodeID, c.Host, c.Port = leader.ID, host, port

@@ -39,7 +39,7 @@ func (a *assignments) check(p *hosted) {
 // that the partition was on a failed volume, AssignReplicasToDirs must report the
 // replica as lost.
 func (a *assignments) registered(p *hosted) bool {
-	if p.phase != online && p.phase != failed || a.bugBLD23(p) {
+	if p.phase != online && p.phase != failed {
 		return true
 	}
 	due := a.dirOf(p)

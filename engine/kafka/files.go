@@ -11,10 +11,7 @@ import (
 // files reads and writes the small files that a broker has beside its logs. A
 // file is read and written completely, and replaced atomically. Each call runs
 // its operations one after the other and then calls done once, in a later event.
-type files struct {
-	h      engine.Host
-	mutant string
-}
+type files struct{ h engine.Host }
 
 // maxSmallFile is the maximum size of a file that is read. The broker writes no
 // larger ones.
@@ -138,10 +135,6 @@ func (f files) fill(vol engine.VolumeID, file engine.FileID, data []byte, done f
 				f.fill(vol, file, data[op.N:], done)
 			}
 		})
-		return
-	}
-	if f.bugLOG02() {
-		f.closeAfter(vol, file, nil, done)
 		return
 	}
 	f.do(engine.DiskOp{Kind: engine.OpSyncFile, Volume: vol, File: file}, func(op *engine.DiskOp) {

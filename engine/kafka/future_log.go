@@ -195,7 +195,6 @@ func (f *futureLog) divergence() int64 {
 	case !any:
 		return end
 	}
-	epoch = f.bugBLD27(epoch)
 	known, upto := f.p.log.EndOffsetFor(epoch)
 	switch {
 	case known < 0:

@@ -126,9 +126,6 @@ func (e groupEnv) TopicNames() []string {
 // MetadataOffset implements group.Env.
 func (e groupEnv) MetadataOffset() int64 { return e.b.metadataOffset() }
 
-// Mutant implements group.Env.
-func (e groupEnv) Mutant() string { return e.b.cfg.Mutant }
-
 // groupOf returns the coordinator of a group, or the error code for the client.
 func (b *Broker) groupOf(id string) (*group.Coordinator, int16) {
 	m, code := b.coordinatorOf(groupTopic, id)
@@ -372,17 +369,12 @@ func handleOffsetFetch(r *request) {
 }
 
 func (b *Broker) fetchOffsets(one *kmsg.OffsetFetchRequestGroup, req *kmsg.OffsetFetchRequest, done func(kmsg.OffsetFetchResponseGroup)) {
-	_, code := b.groupOf(one.Group)
-	if none, says := b.bugOFF01(one, code); says {
-		done(none)
-		return
-	}
 	refuse := func(code int16) {
 		resp := kmsg.NewOffsetFetchResponseGroup()
 		resp.Group, resp.ErrorCode, resp.Topics = one.Group, code, []kmsg.OffsetFetchResponseGroupTopic{}
 		done(resp)
 	}
-	if code != 0 {
+	if _, code := b.groupOf(one.Group); code != 0 {
 		refuse(code)
 		return
 	}
@@ -492,12 +484,11 @@ func handleTxnOffsetCommit(r *request) {
 		refuse(0)
 		return
 	}
-	here, code := r.b.groupOf(req.Group)
+	_, code := r.b.groupOf(req.Group)
 	if code = requireGroupName(req.Group, code); code != 0 {
 		refuse(code)
 		return
 	}
-	here.BugTXN19(req)
 	t := r.b.image.Topic(groupTopic)
 	partition := coordinatorPartition(t, req.Group)
 	client := txnSupportOf(req.Version, 4, 5)

@@ -301,7 +301,8 @@ func (b *Broker) openNext() {
 func (b *Broker) startServing(p *hosted) {
 	p.phase = online
 	p.conf, p.traffic = b.topicConfig(p.tp.Topic), b.traffic.of(p)
-	p.part = replica.New(partitionEnv{env{b}, p}, p.tp, b.cfg.NodeID, p.log, b.cfg.Mutant)
+	p.part = replica.New(partitionEnv{env{b}, p}, p.tp, b.cfg.NodeID, p.log)
+	p.part.SetMutant(b.cfg.Mutant)
 	p.log.OnStart(p.part.StartMoved)
 	b.emitConfigsUsed(p)
 	if v := &b.volumes[p.vol]; p.created || p.rename != "" {

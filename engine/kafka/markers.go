@@ -103,7 +103,7 @@ func (w *markerWrites) add(in *kmsg.WriteTxnMarkersRequestMarker) (appended bool
 			p := &t.Partitions[j]
 			at := w.r.b.markedPartition(t.Topic, p.Partition)
 			if at == nil {
-				p.ErrorCode = w.r.b.bugEXT12(kerr.UnknownTopicOrPartition.Code)
+				p.ErrorCode = kerr.UnknownTopicOrPartition.Code
 				continue
 			}
 			if t.Topic != groupTopic && (in.ProducerID == -1 || in.ProducerEpoch == -1) {

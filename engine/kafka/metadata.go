@@ -29,7 +29,6 @@ func (b *Broker) onImage(old, new *image.Image, delta image.Delta) {
 			b.shareManager.Clear()
 		}
 	}
-	b.bugEXT03Changed(new, delta.Resources)
 	if len(delta.Resources) > 0 {
 		clear(b.effectiveValues)
 	}
@@ -126,9 +125,7 @@ func (b *Broker) onPartition(tp view.TP, reg *image.Partition) {
 	case p == nil && ours:
 		b.host(tp, reg)
 	case p != nil && !ours:
-		if !b.bugEXT07(reg) {
-			b.unhost(p)
-		}
+		b.unhost(p)
 	case p != nil:
 		p.reg = reg
 		switch p.phase {
@@ -146,9 +143,6 @@ func (b *Broker) onPartition(tp view.TP, reg *image.Partition) {
 func (b *Broker) applyRegistration(p *hosted) {
 	reg, was := p.reg, p.part.LeaderEpoch()
 	b.assignments.check(p)
-	if b.bugBLD04(p) {
-		return
-	}
 	if !b.caughtUp && reg.Leader == b.cfg.NodeID {
 		b.imitates(view.Weakness{Kind: weakness.UnregisteredLeader, TP: p.tp, LeaderEpoch: reg.LeaderEpoch, Replica: reg.Leader})
 	}

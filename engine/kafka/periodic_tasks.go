@@ -90,7 +90,7 @@ func (b *Broker) stopPeriodicTasks() {
 // (LogManager.cleanupLogs).
 func (b *Broker) expireSegments() {
 	for _, p := range b.parts.list {
-		if p.phase == online && !b.bugSyn25(p) {
+		if p.phase == online {
 			p.log.Expire(p.part.HW)
 			b.forgetDeletedCorruption(p)
 			if p.future != nil {

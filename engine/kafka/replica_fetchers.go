@@ -88,7 +88,6 @@ func (b *Broker) fetcherConfig() replica.FetcherConfig {
 		MaxBytes:          int32(b.settings.long("replica.fetch.response.max.bytes")),
 		PartitionMaxBytes: int32(b.settings.long("replica.fetch.max.bytes")),
 		Backoff:           b.settings.ms("replica.fetch.backoff.ms"),
-		Mutant:            b.cfg.Mutant,
 	}
 	if b.awaitsTopicChanges() {
 		c.FirstBackoff = firstFetchBackoff

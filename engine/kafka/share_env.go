@@ -46,7 +46,6 @@ func (e *shareEnv) Settings(group string) share.Settings {
 		ReadCommitted: text("share.isolation.level") == "read_committed",
 		Renew:         text("share.renew.acknowledge.enable") == "true",
 		Reset:         replica.QueryLatest,
-		Mutant:        e.b.cfg.Mutant,
 	}
 	reset := l.Group(group, configs.Group("share.auto.offset.reset"))
 	if reset.Value == "earliest" || reset.Source == kmsg.ConfigSourceDefaultConfig && e.b.settings.bool(configs.ShareFromEarliest) {

@@ -23,7 +23,6 @@ func (b *Broker) newShareCoordinator(w coord.Writer) coord.StateMachine {
 		UpdatesPerSnapshot: int(b.settings.long("share.coordinator.snapshot.update.records.per.snapshot")),
 		PruneInterval:      b.settings.ms("share.coordinator.state.topic.prune.interval.ms"),
 		ColdInterval:       b.settings.ms("share.coordinator.cold.partition.snapshot.interval.ms"),
-		Mutant:             b.cfg.Mutant,
 	})
 }
 

@@ -34,7 +34,7 @@ func (op *delayedProduce) awaitsVerification(s *produceSlot, topic *image.Topic,
 		return false
 	}
 	v2 := produceTxnSupport(req) == txnAddPartition
-	if !v2 && (op.r.b.setting("transaction.partition.verification.enable") != "true" || op.r.b.bugTXN01()) {
+	if !v2 && op.r.b.setting("transaction.partition.verification.enable") != "true" {
 		return false
 	}
 	guard, code := p.part.StartVerification(batch.ProducerID(), batch.ProducerEpoch(), batch.BaseSequence(), v2)

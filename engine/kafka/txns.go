@@ -69,9 +69,6 @@ func (e txnEnv) SendMarkers(broker int32, req *kmsg.WriteTxnMarkersRequest, done
 	})
 }
 
-// Mutant implements txn.Env.
-func (e txnEnv) Mutant() string { return e.b.cfg.Mutant }
-
 // txnOf returns the coordinator of a transactional id, or the error code for the client. Every broker
 // rejects an empty id.
 func (b *Broker) txnOf(id string) (*txn.Coordinator, int16) {

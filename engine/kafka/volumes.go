@@ -146,7 +146,7 @@ func (b *Broker) readCleanMarker(v *volume, done func()) {
 // as it has loaded the metadata, whether or not it has registered (LogManager.loadLogs). From then on, only a complete shutdown
 // is clean.
 func (b *Broker) removeCleanMarkers() {
-	if b.removingMarkers || !slices.ContainsFunc(b.volumes, func(v volume) bool { return v.hasMarker && !v.offline }) || b.bugLOG04() {
+	if b.removingMarkers || !slices.ContainsFunc(b.volumes, func(v volume) bool { return v.hasMarker && !v.offline }) {
 		return
 	}
 	b.removingMarkers = true

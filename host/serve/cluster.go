@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strconv"
 	"sync/atomic"
@@ -16,7 +15,6 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/host"
-	"trial/internal/mutant"
 	"trial/net/tcpnet"
 )
 
@@ -161,9 +159,6 @@ func (c *Cluster) boot(ctx context.Context, bound [][]host.Listener, voters []ka
 		}
 		if p.broker {
 			kc.Setup.Quotas = nil // provide sets them after the topics, which must not count for controller_mutation_rate
-		}
-		if mutant.Enabled { // such a binary is a broker with a known bug, for the tests of described engines
-			kc.Mutant = os.Getenv("SIM_MUTANT")
 		}
 		p.apply(&kc)
 		if err := c.providers.start(ctx, &kc, c.cfg.Logger); err != nil {

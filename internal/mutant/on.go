@@ -1,6 +1,6 @@
-//go:build mutants && !lint
+//go:build mutants
 
 package mutant
 
-// Enabled reports whether this binary contains the mutants.
+// Enabled reports whether the build has the tag mutants.
 const Enabled = true

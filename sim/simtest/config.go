@@ -106,7 +106,8 @@ type Config struct {
 	// Patience is how long, in real time, a service may compute or block outside the simulation while virtual time is
 	// stopped. The default is 10s. On a busy machine, Live allows a computation up to six times as long.
 	Patience time.Duration
-	// Mutant enables one of the deliberate bugs in Trial's broker. It requires the build tag mutants.
+	// Mutant enables one of the deliberate bugs in Trial's broker. REP-01 requires the build tag mutants. The others
+	// require the overlay of tools/mutants, and the error without it gives the command.
 	Mutant string
 	// Plan, if set, can change the plan of each seed before it runs. The test prints a note if a fault that it adds
 	// never fires.

@@ -51,7 +51,7 @@ var isolations = []isolation{
 		why: "it reads frames, the metadata and the definitions of configs, and no handler of a request"},
 	{of: []string{"checks/..."}, may: facts, why: "checkers read requests, records and facts, and no code that decides"},
 	{of: []string{"client/..."},
-		may: []string{"engine", "engine/timers", "engine/kafka/setup", "checks/history", "checks/znodes", "internal/kafka/...", "internal/mutant", kmsg, "github.com/xdg-go/scram"},
+		may: []string{"engine", "engine/timers", "engine/kafka/setup", "checks/history", "checks/znodes", "internal/kafka/...", kmsg, "github.com/xdg-go/scram"},
 		why: "clients talk to any broker, by the wire protocol"},
 	{of: []string{"engine/kafka/..."}, may: []string{"engine", "engine/timers", "internal/kafka/...", "internal/mutant", kmsg, "github.com/xdg-go/scram"},
 		why: "the engine is a function of its events"},

@@ -66,7 +66,6 @@ func TestItsFolderSelectsEachTest(t *testing.T) {
 		"tests/e2e/b/go.mod":           "",
 		"tests/e2e/b/b_test.go":        "package b // wrong",
 		"tests/detection/a/a_test.go":  "package a\nfunc f(t *testing.T) { t.Skip() } // wrong",
-		"a/m_test.go":                  "//go:build mutants\n\npackage a",
 		"a/a_windows_test.go":          "package a // wrong",
 		"tests/e2e/a/c_test.go":        "package a\nvar brief = testing.Short() // wrong",
 		"tests/detection/a_test.go":    builds + " // wrong",

@@ -27,9 +27,6 @@ type testBuild struct {
 
 var testBuilds = []testBuild{
 	{"amd64", "", func(string) bool { return true }},
-	{"amd64", "mutants", func(pkg string) bool {
-		return !under(pkg, "tests/...", "tools/...") || under(pkg, "tests/detection/mutants", "tests/benchmarks/mutants")
-	}},
 	{"amd64", "detruntime", func(pkg string) bool { return under(pkg, "sim/internal/process", "sim/bubble") }},
 	{"amd64", "portable", func(pkg string) bool { return under(pkg, "disk/osdisk") }},
 	{"arm64", "", func(pkg string) bool { return under(pkg, "sim/linux/supervisor") }},

@@ -3,18 +3,16 @@ package tidy
 import (
 	"go/ast"
 	"go/types"
-	"path"
 	"slices"
-	"strings"
 )
 
 // Timers reports timers of the engine and the clients without a class: faults could not delay them. The
-// statement that sets Fire must set Class, too. Mutants delay what they like.
+// statement that sets Fire must set Class, too.
 func (t *Tree) Timers() []string {
 	const instead = ": set Class in the same statement, to a class of package engine/timers"
 	var bad []string
 	for _, f := range t.Files {
-		if f.Test || !under(f.Pkg, "engine/kafka/...", "client/...") || strings.HasPrefix(path.Base(f.Path), "mutants") {
+		if f.Test || !under(f.Pkg, "engine/kafka/...", "client/...") {
 			continue
 		}
 		ast.Inspect(f.AST, func(n ast.Node) bool {

@@ -23,9 +23,7 @@ func TestProbesAreThoseOfTheCode(t *testing.T) {
 			}
 			text, err := os.ReadFile(path)
 			for _, m := range call.FindAllStringSubmatch(string(text), -1) {
-				if !strings.HasPrefix(m[1], "mutant.") {
-					used = append(used, m[1])
-				}
+				used = append(used, m[1])
 			}
 			return err
 		})

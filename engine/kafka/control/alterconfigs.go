@@ -133,9 +133,7 @@ func (c *controller) incremental(im *image.Image, key image.ResourceKey, ops []k
 		switch e.Op {
 		case kmsg.IncrementalAlterConfigOpSet:
 		case kmsg.IncrementalAlterConfigOpDelete:
-			if value = nil; c.bugSyn31(im, key, e.Name) {
-				continue
-			}
+			value = nil
 			// Kafka checks this also if the config is not set, where no record follows here.
 			if bad := c.checkBrokerMinISR(im, &image.ConfigRecord{ResourceType: key.Type, ResourceName: key.Name, Name: e.Name}); bad != nil {
 				return nil, bad

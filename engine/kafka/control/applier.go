@@ -31,28 +31,23 @@ type applier struct {
 	transaction bool
 	newestMs    int64 // timestamp of the newest record
 	gen         int   // counts loaded snapshots: a read that began before one is ignored
-
 }
 
 // maxApplyBytes limits the work of one event.
 const maxApplyBytes = 1 << 20
 
-// limit is the offset up to which records may be applied.
-func (a *applier) limit() int64 {
-	return a.bugCTL09(a.n.q.HW())
-}
-
 // readNext reads the next part of the log, if there is one.
 func (a *applier) readNext() {
-	limit := a.limit()
+	limit := a.n.q.HW()
 	if a.busy || a.n.stopped || a.next >= limit {
 		return
 	}
 	s, err := a.n.log.Locate(a.next, maxApplyBytes, limit, true)
-	if err != nil || s.Len == 0 {
-		if err != nil && !a.bugLocate() {
-			a.n.fatal(err)
-		}
+	if err != nil {
+		a.n.fatal(err)
+		return
+	}
+	if s.Len == 0 {
 		return
 	}
 	a.busy = true
@@ -107,10 +102,8 @@ func (a *applier) replaceImage(edit *image.Editor, id quorum.Snapshot) {
 	a.gen++
 	a.busy, a.transaction = false, false
 	a.next, a.epoch, a.newestMs = id.End, id.Epoch, max(a.newestMs, id.LogMs)
-	a.bugBLD06(edit, id.End-1)
 	im, _ := edit.Done(id.End, id.Epoch)
 	delta := image.Between(a.image, im)
-	a.bugSynA2(&delta)
 	a.edit = nil
 	if a.n.h.Observed() {
 		for _, key := range delta.Resources {
@@ -148,13 +141,8 @@ func (a *applier) callListeners(im *image.Image, delta image.Delta) {
 	old := a.image
 	a.image = im
 	a.loaded = a.loaded || im.Offset() >= a.n.q.HW() && a.n.q.Leader() >= 0
-	a.bugSynA1(old, im, &delta)
-	a.bugSynA5(old, im, &delta)
 	if a.n.h.Observed() {
 		a.n.h.Emit(view.MetadataApplied{Offset: im.Offset(), Hash: im.Hash()})
-	}
-	if a.bugSynC3(&delta) {
-		return
 	}
 	for _, f := range a.n.listeners {
 		f(old, im, delta)
@@ -173,7 +161,7 @@ func (a *applier) applyBatch(batch record.Batch) error {
 		if a.n.h.Observed() {
 			a.emitAccess(rec, offset)
 		}
-		return a.bugCTL09Apply(a.apply(rec, offset))
+		return a.apply(rec, offset)
 	})
 }
 
@@ -203,9 +191,6 @@ func (a *applier) apply(rec image.Record, offset int64) error {
 	}
 	if a.edit == nil {
 		a.startEdit()
-	}
-	if a.bugCTL11(offset) {
-		return nil
 	}
 	return a.edit.Apply(rec, offset)
 }

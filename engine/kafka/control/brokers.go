@@ -25,7 +25,7 @@ func (c *controller) onRegister(to quorum.Responder, req *kmsg.BrokerRegistratio
 		c.respond(to, req, resp)
 		return
 	}
-	d, amends := c.decide(), c.sameIncarnation(old, req)
+	d, amends := c.decide(), old != nil && old.Incarnation == req.IncarnationID
 	if !amends {
 		resp.BrokerEpoch = c.registerIncarnation(d, req, old)
 	} else {
@@ -53,7 +53,7 @@ func (c *controller) onRegister(to quorum.Responder, req *kmsg.BrokerRegistratio
 func (c *controller) registerIncarnation(d *decision, req *kmsg.BrokerRegistrationRequest, old *image.Broker) int64 {
 	clean := old != nil && req.Version >= 3 && req.PreviousBrokerEpoch == old.Epoch
 	who := removedReplica{remove: req.BrokerID, unclean: image.NoLeader}
-	if !clean && !c.bugREP23(req.BrokerID) {
+	if !clean {
 		who.unclean = req.BrokerID
 	}
 	c.removeFromAllISRs(d, who)
@@ -144,11 +144,6 @@ func (c *controller) checkEpoch(id int32, epoch int64) int16 {
 	return 0
 }
 
-// sameIncarnation reports whether the process that registers is already registered.
-func (c *controller) sameIncarnation(old *image.Broker, req *kmsg.BrokerRegistrationRequest) bool {
-	return old != nil && c.bugCTL10(old.Incarnation == req.IncarnationID)
-}
-
 // brokerControlState is the state of a broker in the controller (BrokerControlState).
 type brokerControlState uint8
 
@@ -230,8 +225,7 @@ func (c *controller) nextBrokerState(b *image.Broker, s *session, req *kmsg.Brok
 		switch {
 		case req.WantShutdown:
 			return fenced, shutdownNow
-		case c.bugSynV2(s), c.bugSyn13(req):
-		case !req.WantFence && req.CurrentMetadataOffset >= c.bugEXT10(req.CurrentMetadataOffset, b.RegisteredAt):
+		case !req.WantFence && req.CurrentMetadataOffset >= b.RegisteredAt:
 			return fenced, unfenced
 		}
 		return fenced, fenced
@@ -277,17 +271,13 @@ func (c *controller) fence(d *decision, b *image.Broker) {
 // possible.
 func (c *controller) unfence(d *decision, b *image.Broker) {
 	d.add(&image.BrokerRegistrationChange{BrokerID: b.ID, BrokerEpoch: b.Epoch, Fenced: -1})
-	if !c.bugSynV3() {
-		c.electLeaderless(d)
-	}
+	c.electLeaderless(d)
 	c.h.Logf(engine.Info, "broker %d is unfenced", b.ID)
 }
 
 // startControlledShutdown starts a controlled shutdown.
 func (c *controller) startControlledShutdown(d *decision, b *image.Broker) {
-	if r := (&image.BrokerRegistrationChange{BrokerID: b.ID, BrokerEpoch: b.Epoch, InControlledShutdown: 1}); !d.bugSyn06(r) {
-		d.add(r)
-	}
+	d.add(&image.BrokerRegistrationChange{BrokerID: b.ID, BrokerEpoch: b.Epoch, InControlledShutdown: 1})
 	c.removeFromAllISRs(d, removedReplica{remove: b.ID, unclean: image.NoLeader})
 	c.h.Logf(engine.Info, "broker %d starts its controlled shutdown", b.ID)
 }
@@ -312,12 +302,10 @@ func (c *controller) fenceStaleBrokers(most int) {
 		case !b.Fenced && most == 0:
 			c.arm(&c.staleTimer, nextFencing)
 		case !b.Fenced:
-			if !c.bugEXT09(d, b) {
-				c.fence(d, b)
-				most--
-			}
+			c.fence(d, b)
+			most--
 			if s != nil {
-				s.expired, s.lastContact = true, noContact
+				s.lastContact = noContact
 			}
 		case s != nil && s.lastContact != noContact:
 			// It has shut down. Kafka fences it once more, and a cancelled reassignment may have put it into an ISR since.
@@ -357,7 +345,7 @@ const producerIDBlock = 1000
 func (c *controller) onAllocateProducerIDs(to quorum.Responder, req *kmsg.AllocateProducerIDsRequest) {
 	resp := req.ResponseKind().(*kmsg.AllocateProducerIDsResponse)
 	if resp.ErrorCode = c.checkEpoch(req.BrokerID, req.BrokerEpoch); resp.ErrorCode == 0 {
-		start := c.bugBLD05(c.workingImage.NextProducerID())
+		start := c.workingImage.NextProducerID()
 		d := c.decide()
 		d.add(&image.ProducerIDs{BrokerID: req.BrokerID, BrokerEpoch: req.BrokerEpoch, NextProducerID: start + producerIDBlock})
 		if d.commit() {

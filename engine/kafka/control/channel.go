@@ -101,7 +101,6 @@ func (ch *Channel) disconnect() {
 // would reject them.
 func (ch *Channel) leaderChanged() {
 	switch {
-	case ch.bugSyn32():
 	case ch.closed || ch.moveTimer.Armed() || ch.n.q.Leader() == ch.leader:
 	case ch.conn != nil && ch.conn.Waiting() > 0:
 		ch.n.h.SetTimer(&ch.moveTimer, ch.n.h.Now().Add(lastBackoff))
@@ -125,7 +124,7 @@ func (ch *Channel) sendWaiting() {
 		return
 	}
 	ch.leader = ch.n.q.Leader()
-	if ch.leader < 0 && !ch.bugSyn32() {
+	if ch.leader < 0 {
 		return // leaderChanged will call sendWaiting again
 	}
 	if ch.conn == nil {
@@ -161,7 +160,6 @@ func (ch *Channel) onResponse(w *channelCall, resp kmsg.Response, err error) {
 			ch.failures++
 			ch.n.h.SetTimer(&ch.retry, ch.n.h.Now().Add(pause))
 		}
-		ch.bugSyn32Move(err)
 		return
 	}
 	ch.failures = 0

@@ -63,8 +63,6 @@ type Config struct {
 	// ELR finalizes eligible.leader.replicas.version=1 on a new cluster (KIP-966). Later the
 	// finalized level counts, not this field.
 	ELR bool
-
-	Mutant string
 }
 
 func (c Config) normal() Config {

@@ -53,7 +53,6 @@ type controller struct {
 	minISRIncreases  []minISRIncrease // by topic: increases of min.insync.replicas that a leader may not have applied yet
 	placementStream  *engine.Stream
 	topicIDStream    *engine.Stream
-	allocatedIn      int32 // for the mutant BLD-05: the epoch of the last block of producer ids
 
 	staleTimer, idleTimer, balanceTimer, uncleanTimer, tokenTimer engine.Timer
 }
@@ -126,9 +125,7 @@ func (c *controller) activate() {
 	}
 	c.arm(&c.staleTimer, c.cfg.SessionTimeout/8)
 	c.arm(&c.idleTimer, c.cfg.MaxIdleInterval)
-	if !c.bugSyn24() {
-		c.arm(&c.balanceTimer, c.cfg.LeaderImbalance)
-	}
+	c.arm(&c.balanceTimer, c.cfg.LeaderImbalance)
 	c.arm(&c.uncleanTimer, c.cfg.UncleanCheck)
 	c.armTokenCheck()
 }
@@ -265,7 +262,6 @@ func (d *decision) commit() bool {
 		d.c.h.Emit(view.ControllerImage{Epoch: d.c.epoch, Offset: d.next(), Hash: d.c.workingImage.Hash()})
 	}
 	d.c.arm(&d.c.idleTimer, d.c.cfg.MaxIdleInterval)
-	d.c.bugSyn12()
 	return true
 }
 
@@ -336,7 +332,7 @@ func (c *controller) handle(to quorum.Responder, req kmsg.Request) bool {
 		return false
 	}
 	if !c.active {
-		to.Respond(Refusal(req, c.notControllerCode(req)))
+		to.Respond(Refusal(req, kerr.NotController.Code))
 		return true
 	}
 	f(to)

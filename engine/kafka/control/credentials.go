@@ -22,11 +22,7 @@ func (c *controller) onAlterCredentials(to quorum.Responder, req *kmsg.AlterUser
 	d := c.decide()
 	resp.Results = []kmsg.AlterUserSCRAMCredentialsResponseResult{}
 	for _, change := range credentialChanges(req) {
-		var bad *apiError
-		if !c.bugSynA3(d, change) {
-			bad = change.apply(d)
-		}
-		resp.Results = append(resp.Results, credentialResult(change.user, bad))
+		resp.Results = append(resp.Results, credentialResult(change.user, change.apply(d)))
 	}
 	c.commitAndRespond(d, to, req, resp, false)
 }

@@ -42,10 +42,6 @@ func (c *controller) onAlterPartition(to quorum.Responder, req *kmsg.AlterPartit
 	if !d.commit() {
 		resp.Topics, resp.ErrorCode = nil, kerr.UnknownServerError.Code
 	}
-	if c.bugSyn09() {
-		to.Respond(resp)
-		return
-	}
 	c.respond(to, req, resp)
 }
 
@@ -109,13 +105,13 @@ func (c *controller) validateAlterPartition(d *decision, broker int32, p *image.
 		return kerr.UnknownTopicOrPartition.Code
 	case asked.LeaderEpoch > p.LeaderEpoch || asked.PartitionEpoch > p.PartitionEpoch:
 		c.h.Probe("control.isr.ahead")
-		return c.notControllerCode(nil)
+		return kerr.NotController.Code
 	case asked.LeaderEpoch < p.LeaderEpoch:
 		c.h.Probe("control.isr.old-leader")
 		return kerr.FencedLeaderEpoch.Code
 	case broker != p.Leader:
 		return kerr.InvalidRequest.Code
-	case asked.PartitionEpoch < p.PartitionEpoch && !c.bugREP07():
+	case asked.PartitionEpoch < p.PartitionEpoch:
 		c.h.Probe("control.isr.outdated")
 		return kerr.InvalidUpdateVersion.Code
 	case !validISR(p, members):
@@ -147,19 +143,10 @@ func validISR(p *image.Partition, members []view.ISRMember) bool {
 // eligible reports whether every member is registered, unfenced and not shutting down, and has
 // the broker epoch that the leader sent (KIP-841, KIP-903).
 func (c *controller) eligible(d *decision, members []view.ISRMember) bool {
-	ok := true
 	for _, m := range members {
-		b := d.image().Broker(m.Broker)
-		ok = ok && b.Active() && (m.Epoch == -1 || m.Epoch == b.Epoch)
+		if b := d.image().Broker(m.Broker); !b.Active() || m.Epoch != -1 && m.Epoch != b.Epoch {
+			return false
+		}
 	}
-	return c.bugREP09(ok)
-}
-
-// notControllerCode is the error of a node that is not the active controller, or whose state is
-// stale.
-func (c *controller) notControllerCode(req kmsg.Request) int16 {
-	if c.bugCTL14(req) {
-		return kerr.FencedLeaderEpoch.Code
-	}
-	return kerr.NotController.Code
+	return true
 }

@@ -38,7 +38,7 @@ func New(h engine.Host, cfg Config, log *plog.Log) *Node {
 		BootstrapServers: cfg.BootstrapServers, AutoJoin: cfg.AutoJoin, Addr: cfg.Addr, DirectoryID: cfg.DirectoryID,
 		Volume: cfg.Volume, Dir: cfg.Dir, ElectionTimeout: cfg.ElectionTimeout, FetchTimeout: cfg.FetchTimeout,
 		ElectionBackoffMax: cfg.ElectionBackoffMax, RequestTimeout: cfg.RequestTimeout,
-		RetryBackoff: cfg.RetryBackoff, RetentionBytes: cfg.RetentionBytes, RetentionMs: cfg.RetentionMs, Mutant: cfg.Mutant}, log)
+		RetryBackoff: cfg.RetryBackoff, RetentionBytes: cfg.RetentionBytes, RetentionMs: cfg.RetentionMs}, log)
 	n.c = newController(n)
 	n.apply = applier{n: n, image: image.Empty()}
 	n.emit = emitter{n: n, lastSnapshot: h.Now()}

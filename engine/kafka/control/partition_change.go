@@ -105,10 +105,7 @@ func (x *partitionChange) completeReassignment() {
 		return
 	}
 	isr, replicas := without(x.isr, x.removing...), without(x.replicas, x.removing...)
-	if x.bugSyn17() {
-		return
-	}
-	if len(isr) == 0 || !containsAll(isr, x.adding) && !x.bugCTL13(isr) || len(replicas) == 0 {
+	if len(isr) == 0 || !containsAll(isr, x.adding) || len(replicas) == 0 {
 		return
 	}
 	if len(x.replicas)-len(x.adding) > len(replicas) && !containsAll(isr, replicas) {
@@ -127,7 +124,7 @@ func (x *partitionChange) populateELR() {
 		x.targetELR = nil
 		return
 	}
-	all := slices.Clone(x.bugSyn30(x.targetELR))
+	all := slices.Clone(x.targetELR)
 	for _, r := range x.p.ISR {
 		all = xslices.AppendNew(all, r)
 	}
@@ -158,10 +155,10 @@ func (x *partitionChange) electLeader() (leader int32, unclean bool) {
 			return r, false
 		}
 	}
-	if known := x.p.LastKnownELR; x.elr && len(x.targetELR)+len(x.isr) == 0 && len(known) == 1 && (x.acceptable(known[0]) || x.bugBLD28(known[0])) && slices.Contains(x.replicas, known[0]) {
+	if known := x.p.LastKnownELR; x.elr && len(x.targetELR)+len(x.isr) == 0 && len(known) == 1 && x.acceptable(known[0]) && slices.Contains(x.replicas, known[0]) {
 		return known[0], true // (Kafka 4.3 does not check whether it is still a replica)
 	}
-	if x.elect == electUnclean || x.bugREP22() {
+	if x.elect == electUnclean {
 		for _, r := range x.replicas {
 			if x.acceptable(r) {
 				return r, true
@@ -176,7 +173,6 @@ func (x *partitionChange) tryElection(c *controller, rec *image.PartitionChange)
 	if leader == x.p.Leader {
 		return
 	}
-	x.bugREP22Elected(unclean)
 	if slices.Contains(x.targetELR, leader) {
 		x.isr, x.targetELR = []int32{leader}, without(x.targetELR, leader)
 	}

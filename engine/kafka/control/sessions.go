@@ -16,7 +16,6 @@ type session struct {
 	metadataOffset           int64         // the last metadata offset that the broker has applied
 	controlledShutdownOffset int64         // in controlled shutdown: offset of the last change that moved its leaderships; else -1
 	shutdownAllowed          bool          // the response allowed the shutdown: another incarnation may register at once
-	expired                  bool          // for the mutant SYN-V2: the session has expired
 }
 
 // sessions are sorted by broker id.

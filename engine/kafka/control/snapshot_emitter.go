@@ -41,7 +41,6 @@ func (e *emitter) startIfDue() {
 	if s := n.q.Snapshots(); len(s) > 0 && s[len(s)-1].End >= id.End {
 		return
 	}
-	id.End = e.bugEXT11(id.End)
 	n.h.Probe("control.snapshot")
 	e.busy, e.bytes, e.lastSnapshot = true, 0, now
 	e.id, e.dump, e.next = id, im.Dump(), 0
@@ -92,9 +91,7 @@ func (e *emitter) writeNext() {
 		if r == nil {
 			break
 		}
-		if !e.bugSyn23(r) {
-			e.w.Add(now, nil, image.Append(nil, r))
-		}
+		e.w.Add(now, nil, image.Append(nil, r))
 	}
 	if e.w.Count() > 0 {
 		e.next += int64(e.w.Count())

@@ -31,7 +31,7 @@ type testNode struct {
 
 func (p *testNode) Boot(h engine.Host) {
 	p.h = h
-	log := plog.New(h, 0, "__cluster_metadata-0", plog.Config{MaxMessageBytes: 8 << 20, Warm: true, SegmentBytes: p.w.segmentBytes, Mutant: p.cfg.Mutant})
+	log := plog.New(h, 0, "__cluster_metadata-0", plog.Config{MaxMessageBytes: 8 << 20, Warm: true, SegmentBytes: p.w.segmentBytes})
 	p.node = New(h, p.cfg, log)
 	p.ch = p.node.Channel("test")
 	h.Listen(1)

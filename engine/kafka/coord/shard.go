@@ -35,8 +35,6 @@ type Shard struct {
 	timer         engine.Timer
 	builder       record.Builder
 	guard         plog.Guard // for the writes of WithGuard
-	lastLoaded    int64      // end of the last record that was loaded; only mutants use it
-	loadLimit     int64      // only records below this offset are loaded; noLimit, except with a mutant
 }
 
 var _ Writer = (*Shard)(nil)
@@ -61,24 +59,18 @@ type commitWaiter struct {
 type Settings struct {
 	Timeout   clock.Duration // timeout for the commit of a write
 	LoadBytes int            // bytes per read while the log is loaded; at least one complete batch
-	Mutant    string         // name of the mutant; empty: none
 }
 
 // New creates the state machine with make and starts to load it. The replica p is the leader of
 // its partition in leaderEpoch, or will be soon. settings is called for each use, because
 // settings can change.
 func New(h engine.Host, p *replica.Partition, leaderEpoch int32, settings func() Settings, make func(w Writer) StateMachine) *Shard {
-	s := newShard(h, p, leaderEpoch, settings, make)
-	s.startLoading()
-	return s
-}
-
-func newShard(h engine.Host, p *replica.Partition, leaderEpoch int32, settings func() Settings, make func(w Writer) StateMachine) *Shard {
-	s := &Shard{h: h, part: p, epoch: leaderEpoch, settings: settings, loadLimit: noLimit}
+	s := &Shard{h: h, part: p, epoch: leaderEpoch, settings: settings}
 	s.machine = make(s)
 	s.watcher.Wake, s.watcher.On = s.onPartitionChange, replica.HWChange
 	s.timer.Class, s.timer.Fire = timers.CoordinatorWrite, s.expire
 	s.part.Watch(&s.watcher)
+	s.startLoading()
 	return s
 }
 
@@ -149,7 +141,7 @@ func (s *Shard) load() {
 	log := s.part.Log()
 	s.next = max(s.next, log.Start())
 	maxBytes := min(s.settings().LoadBytes, maxLoadBytes)
-	slice, err := log.Locate(s.next, maxBytes, s.bugLoadLimit(log.End()), true)
+	slice, err := log.Locate(s.next, maxBytes, log.End(), true)
 	switch {
 	case errors.Is(err, plog.ErrCold):
 		log.Load(s.next, func(err error) { s.continueLoading(err) })
@@ -163,9 +155,6 @@ func (s *Shard) load() {
 			if err == nil && s.state == loading {
 				if err = s.apply(s.buf[:n]); err != nil {
 					s.continueLoading(fmt.Errorf("%w: %w", plog.ErrDamaged, err))
-					return
-				}
-				if s.bugOFF06() {
 					return
 				}
 				s.next = slice.Next
@@ -235,7 +224,6 @@ func (s *Shard) apply(data []byte) error {
 			if !ok {
 				break
 			}
-			s.lastLoaded = r.Offset + 1
 			if !b.Control() {
 				s.machine.Apply(&Entry{
 					Record: Record{r.Key, r.Value}, Offset: r.Offset, Batch: b.BaseOffset(), TimestampMs: r.Timestamp,

@@ -109,7 +109,7 @@ func onProduceDone(p *replica.ProduceWaiter) {
 	w.shard.h.StopTimer(&w.timer)
 	if w.shard.state != ended {
 		w.respond(ClientCode(p.Code))
-	} else if w.marker && !w.shard.bugSyn29() {
+	} else if w.marker {
 		w.respond(kerr.NotCoordinator.Code)
 	}
 }

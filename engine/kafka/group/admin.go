@@ -6,8 +6,6 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"trial/engine/kafka/coord"
 )
 
 // Describe returns one group of a DescribeGroups response of that version.
@@ -87,13 +85,6 @@ func (c *Coordinator) deleteRecords(id string, done func(code int16)) {
 	r := removal{why: removedByRequest}
 	r.addOffsets(id, c.offsets.byGroup[id].partitions())
 	r.records = append(r.records, g.tombstones()...)
-	if c.bugOFF11() { // deletes them only in memory
-		for _, x := range r.records {
-			c.Apply(&coord.Entry{Record: x, ProducerID: -1})
-		}
-		c.whenCommitted(done)
-		return
-	}
 	if code := c.writeRemoval(r, done); code != 0 {
 		done(code)
 	}

@@ -138,9 +138,7 @@ func (c *Coordinator) remove(g *classicGroup, id string) {
 	if m == nil {
 		return
 	}
-	if !c.bugGRP14(m) {
-		c.env.StopTimer(&m.timer)
-	}
+	c.env.StopTimer(&m.timer)
 	delete(g.byID, id)
 	g.table.Remove(id)
 	g.updateMembers()
@@ -292,7 +290,7 @@ func (c *Coordinator) validateMember(g *classicGroup, id string, instance *strin
 		switch m := g.statics[*instance]; {
 		case m == nil:
 			return nil, unknownMember
-		case m.id != id && !c.bugGRP02():
+		case m.id != id:
 			c.env.Probe("group.static.fenced")
 			return nil, fencedInstance
 		}

@@ -152,7 +152,6 @@ func (c *Coordinator) writeOffsets(id string, by committer, commits []partitionC
 	for _, pc := range commits {
 		if !by.misplaced && longerUTF16(pc.offset.metadata, limit) {
 			*pc.code = kerr.OffsetMetadataTooLarge.Code
-			c.bugOFF10(id, topicPartition{pc.topic.Name, pc.partition})
 			continue
 		}
 		if checkPartition != nil {
@@ -177,18 +176,12 @@ func (c *Coordinator) writeOffsets(id string, by committer, commits []partitionC
 		c.emitWriteConfirmed(id, "offsets", end)
 		done()
 	}
-	early := c.bugOFF09() // the response is sent after the local append
-	wait := respond
-	if early {
-		wait = ignoreResult
+	if code := c.write(b, respond); code != 0 {
+		respondError(code)
+		return
 	}
-	code = c.write(b, wait)
-	if end = c.end; code == 0 {
-		c.emitOffsetsCommitted(id, by, accepted)
-	}
-	if code != 0 || early {
-		respond(code)
-	}
+	end = c.end
+	c.emitOffsetsCommitted(id, by, accepted)
 }
 
 // validateOffsetCommit checks whether the sender of a request may commit offsets. For a member
@@ -211,9 +204,6 @@ func (c *Coordinator) validateOffsetCommit(id string, by committer) (checkPartit
 		return nil, illegalGeneration
 	}
 	checkPartition, code = g.validateOffsetCommit(c, by)
-	if code != 0 && c.bugGRP01(by) {
-		return nil, 0
-	}
 	if classic, ok := g.(*classicGroup); ok && code == 0 && !by.transactional {
 		if m := classic.byID[by.member]; m != nil && (classic.phase == stable || classic.phase == preparing) {
 			c.restartSession(classic, m)

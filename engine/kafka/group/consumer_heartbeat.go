@@ -220,19 +220,16 @@ func (d *draft) findOrCreateMember(req *kmsg.ConsumerGroupHeartbeatRequest, id s
 	switch {
 	case r != nil:
 		return nil, r
-	case d.bugSynG11(replaces):
-		return nil, errorFor(kerr.UnreleasedInstanceID.Code)
 	case replaces:
 		return d.replaceStaticMember(m, id), nil
 	case m == nil:
 		return &consumerMember{memberState: newMemberState(id)}, nil
+	case joins:
+		return m, nil
 	}
 	// The member may have an older epoch if it did not get the last response. That is valid if
 	// all partitions that it owns are still assigned to it.
 	lost := req.MemberEpoch == m.previousEpoch && req.Topics != nil && allAssigned(ownedPartitions(req.Topics), m.assigned)
-	if joins && !d.c.bugBLD22(m, lost) {
-		return m, nil
-	}
 	return m, d.g.validateEpoch(m.base(), req.MemberEpoch, lost, "")
 }
 
@@ -303,12 +300,7 @@ func (c *Coordinator) writeDraft(d *draft, done func(code int16)) {
 		c.whenCommitted(respond)
 		return
 	}
-	wait := respond
-	if c.bugSyn03() {
-		wait = ignoreResult
-		defer respond(0)
-	}
-	if code := c.write(d.batch(), wait); code != 0 {
+	if code := c.write(d.batch(), respond); code != 0 {
 		d.before.checkedMetadata = -1
 		clear(d.before.regexChecks)
 		done(code)

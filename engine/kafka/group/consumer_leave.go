@@ -54,8 +54,6 @@ func (g *consumerGroup) resume(c *Coordinator) {
 		if g.members[id].classic != nil { // its own timeout applies from its next request on (GroupMetadataManager.onLoaded)
 			c.env.SetTimer(&g.timers[id].session, c.env.Now().Add(c.limits(g.header()).Session))
 		}
-		c.bugSynG9(&g.timers[id].session, c.limits(g.header()).Session, g.targetTimeMs)
-		c.bugSyn21(&g.timers[id].session)
 	}
 	c.emitConsumerGroupLoaded(g)
 }

@@ -130,7 +130,7 @@ func (d *draft) updateTargetAssignment() *requestError {
 	}
 	name := g.preferredAssignor(d.c.env.Settings().ConsumerAssignors)
 	assignor, _ := assign.ByName(name)
-	target := assignor(d.c.bugSynG13(in))
+	target := assignor(in)
 	if target == nil {
 		d.before.checkedMetadata = -1 // a new group epoch is not written
 		return newRequestError(kerr.UnknownServerError, "Failed to compute a new target assignment for epoch %d: Partitions were left unassigned", g.epoch)
@@ -167,7 +167,7 @@ func (d *draft) assignmentOrder() (ids []string) {
 func (d *draft) reconcile(id string, owned map[assign.Partition]bool, resubscribed bool) {
 	g := d.g
 	old := g.members[id]
-	if old.state == memberStable && old.epoch == g.targetEpoch && (!resubscribed || d.c.bugSyn28()) {
+	if old.state == memberStable && old.epoch == g.targetEpoch && !resubscribed {
 		return
 	}
 	m := *old
@@ -241,7 +241,7 @@ func (d *draft) computeNextAssignment(m *consumerMember, owned map[assign.Partit
 		}
 		// The member can keep a partition that it is currently revoking, since no other member
 		// has it.
-		if _, mine = m.revoking[p]; g.owners[p] == 0 || mine || d.c.bugGRP09() {
+		if _, mine = m.revoking[p]; g.owners[p] == 0 || mine {
 			added = append(added, p)
 		} else {
 			waits = true

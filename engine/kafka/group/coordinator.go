@@ -17,9 +17,8 @@ import (
 // The done functions of requests are called exactly once, possibly before the call returns.
 // They must not call the coordinator.
 type Coordinator struct {
-	env    Env
-	log    coord.Writer
-	mutant string
+	env Env
+	log coord.Writer
 
 	loaded           bool
 	epoch            int32 // leader epoch of the partition
@@ -32,7 +31,6 @@ type Coordinator struct {
 	awaited          map[awaitedRequest]*engine.Timer
 	expiry           engine.Timer
 	misplaced        misplacedGroups
-	mutantState      mutantState
 }
 
 // group is a group of any protocol.
@@ -79,7 +77,7 @@ type committer struct {
 // New returns the coordinator of a partition. It is not loaded yet.
 func New(env Env, w coord.Writer) *Coordinator {
 	c := &Coordinator{
-		env: env, log: w, mutant: env.Mutant(), awaited: map[awaitedRequest]*engine.Timer{},
+		env: env, log: w, awaited: map[awaitedRequest]*engine.Timer{},
 		groups:   map[string]group{},
 		offsets:  offsetStore{byGroup: map[string]groupOffsets{}, txns: map[int64][]groupPartition{}},
 		previous: newPreviousValues(),
@@ -92,9 +90,6 @@ func New(env Env, w coord.Writer) *Coordinator {
 // Apply applies a record to the state.
 func (c *Coordinator) Apply(e *coord.Entry) {
 	c.end = e.Offset + 1
-	if c.mutantState.ignoreRest {
-		return
-	}
 	switch kind := recordKind(e.Key); kind {
 	case kindOffsetCommitV0, kindOffsetCommit:
 		c.applyOffset(e)
@@ -119,8 +114,7 @@ func (c *Coordinator) logUnreadable(e *coord.Entry, err error) {
 // Loaded starts the coordinator. Each member has a full session timeout to send its next
 // heartbeat.
 func (c *Coordinator) Loaded(leaderEpoch int32) {
-	c.loaded, c.epoch, c.mutantState.ignoreRest = true, leaderEpoch, false
-	c.bugOFF02Apply()
+	c.loaded, c.epoch = true, leaderEpoch
 	c.emitState(true)
 	for _, id := range c.groupIDs() {
 		c.groups[id].resume(c)
@@ -137,7 +131,6 @@ func (c *Coordinator) Unload() {
 		c.env.StopTimer(t)
 	}
 	c.env.StopTimer(&c.misplaced.retry)
-	c.env.StopTimer(&c.mutantState.markerTimer)
 	for _, id := range c.groupIDs() {
 		c.groups[id].stop(c, notCoordinator)
 	}

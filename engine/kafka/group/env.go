@@ -43,8 +43,6 @@ type Env interface {
 	// done gets false if the caller must try again.
 	Belongs(group string) bool
 	HandOver(commit *kmsg.OffsetCommitRequest, done func(done bool))
-	// Mutant is the name of the mutant in this process; empty: none.
-	Mutant() string
 }
 
 // Topic is a topic in the metadata image.

@@ -84,35 +84,18 @@ func (c *Coordinator) expiredOffsets(id string) (expired []topicPartition, all b
 	now, retention := c.env.WallMs(), c.env.Settings().OffsetsRetention.Ms()
 	for _, p := range offsets.partitions() {
 		po := offsets[p]
-		if po.committed == nil || len(po.pending) > 0 && !c.bugBLD12() {
+		if po.committed == nil || len(po.pending) > 0 || g.subscribes(p.topic) {
 			continue
 		}
-		since, ok := c.retentionStart(g, p.topic, po.committed)
+		since, ok := g.retentionStart(po.committed)
 		if !ok {
 			continue
 		}
 		if end := po.committed.expireMs; end >= 0 && now >= end || end < 0 && now-since >= retention {
-			c.bugBLD12Expired(po)
 			expired = append(expired, p)
 		}
 	}
-	return expired, len(expired) == len(offsets) || c.bugBLD18(g, offsets, len(expired))
-}
-
-// retentionStart is the time from which the retention of an offset counts. ok is false while the
-// group needs the offset.
-func (c *Coordinator) retentionStart(g group, topic string, o *offset) (ms int64, ok bool) {
-	if !g.subscribes(topic) {
-		ms, ok = g.retentionStart(o)
-		ms, ok = c.bugEXT16(g, o, ms, ok)
-	}
-	if c.bugSyn19(g) {
-		return 0, false
-	}
-	if c.bugOFF03(!ok) { // only the age of the commit counts
-		return o.commitMs, true
-	}
-	return ms, ok
+	return expired, len(expired) == len(offsets)
 }
 
 // DeletedTopic is a topic that was deleted from the metadata image.
@@ -127,9 +110,6 @@ func (c *Coordinator) OnTopicsDeleted(topics []DeletedTopic) {
 	r := removal{why: removedWithTopic}
 	for _, group := range c.groupIDs() {
 		offsets := c.offsets.byGroup[group]
-		if c.bugSyn20(group) {
-			continue
-		}
 		deleted := xslices.Filter(offsets.partitions(), func(p topicPartition) bool {
 			return slices.ContainsFunc(topics, func(t DeletedTopic) bool { return t.Name == p.topic && offsets[p].hasTopicID(t.ID) })
 		})
@@ -137,9 +117,6 @@ func (c *Coordinator) OnTopicsDeleted(topics []DeletedTopic) {
 		if owner, ok := c.groups[group].(stateOwner); ok {
 			r.records = append(r.records, owner.forgetTopics(topics)...)
 		}
-	}
-	if c.bugEXT18(r) {
-		return
 	}
 	c.removeInBackground(r)
 }

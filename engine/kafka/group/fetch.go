@@ -115,11 +115,10 @@ func (c *Coordinator) partitionResponse(partition int32, po *partitionOffsets, s
 	a.Partition, a.Offset, a.LeaderEpoch, a.Metadata = partition, -1, -1, new("")
 	switch {
 	case po == nil:
-	case stable && len(po.pending) > 0 && !c.bugTXN13():
+	case stable && len(po.pending) > 0:
 		a.ErrorCode = kerr.UnstableOffsetCommit.Code
 	case po.committed != nil:
-		c.bugSyn01(po.committed)
-		a.Offset, a.LeaderEpoch, a.Metadata = po.committed.position, c.bugSyn10(po.committed), new(po.committed.metadata)
+		a.Offset, a.LeaderEpoch, a.Metadata = po.committed.position, po.committed.leaderEpoch, new(po.committed.metadata)
 	}
 	return a
 }

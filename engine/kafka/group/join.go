@@ -90,7 +90,7 @@ func (c *Coordinator) Join(req *kmsg.JoinGroupRequest, from Client, done func(*k
 		c.joinExistingMember(g, j)
 	case j.instance != nil:
 		c.joinStaticMember(g, j)
-	case j.version >= 4 && !c.bugGRP07():
+	case j.version >= 4:
 		c.addPendingMember(g, j)
 	default:
 		c.addMember(g, j, c.newMemberID(j.client.ID))
@@ -103,7 +103,7 @@ func (c *Coordinator) newJoinRequest(req *kmsg.JoinGroupRequest, from Client, do
 		sessionTimeout: clock.Ms(int64(req.SessionTimeoutMillis)), rebalanceTimeout: clock.Ms(int64(req.RebalanceTimeoutMillis)),
 	}
 	if req.Version == 0 { // version 0 has no rebalance timeout
-		j.rebalanceTimeout = c.defaultRebalanceTimeout(j.sessionTimeout)
+		j.rebalanceTimeout = j.sessionTimeout
 	}
 	if req.Version < 5 {
 		j.instance = nil
@@ -188,7 +188,7 @@ func (c *Coordinator) addPendingMember(g *classicGroup, j *joinRequest) {
 // rebalance completes.
 func (c *Coordinator) removePendingMember(g *classicGroup, id string) {
 	c.remove(g, id)
-	if g.phase == preparing && g.hasAllMembersJoined() && !c.bugGRP08() {
+	if g.phase == preparing && g.hasAllMembersJoined() {
 		c.completeJoin(g)
 	}
 }

@@ -99,7 +99,6 @@ func (c *Coordinator) applyOfKind(k *groupKind, create func(string) managedGroup
 	g, there := c.groups[id].(managedGroup)
 	if !there || g.kind() != k {
 		if e.Value == nil {
-			c.bugOFF07(false)
 			return
 		}
 		// After compaction, offsets may come first and create a simple group, which has no record of its own

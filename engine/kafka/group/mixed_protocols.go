@@ -209,7 +209,7 @@ func (c *Coordinator) syncConsumerGroup(g *consumerGroup, req *kmsg.SyncGroupReq
 		code = inconsistentGroupProtocol
 	case g.targetEpoch > m.epoch && m.state != unrevokedPartitions:
 		c.awaitRequest(g, m, kmsg.JoinGroup)
-		code = c.bugSynR7(rebalanceInProgress)
+		code = rebalanceInProgress
 	}
 	if code != 0 {
 		respond(syncError(code))

@@ -105,7 +105,7 @@ func (s *offsetStore) put(group string, p topicPartition, o *offset, transaction
 // endTransaction ends the transaction of a producer. An offset that was committed later in the
 // log is kept. Otherwise compaction, which keeps the last record of a key, would change the
 // result.
-func (s *offsetStore) endTransaction(producer int64, commit bool, wins func(tx, now *offset) bool) {
+func (s *offsetStore) endTransaction(producer int64, commit bool) {
 	for _, e := range s.txns[producer] {
 		po := s.get(e.group, e.tp)
 		if po == nil {
@@ -117,7 +117,7 @@ func (s *offsetStore) endTransaction(producer int64, commit bool, wins func(tx, 
 		}
 		o := po.pending[i]
 		po.pending = slices.Delete(po.pending, i, i+1)
-		if commit && (po.committed == nil || wins(o, po.committed)) {
+		if commit && (po.committed == nil || o.recordOffset > po.committed.recordOffset) {
 			po.committed = o
 		}
 		if po.committed == nil && len(po.pending) == 0 {
@@ -141,11 +141,8 @@ func (c *Coordinator) applyOffset(e *coord.Entry) {
 	}
 	p := topicPartition{k.Topic, k.Partition}
 	if e.Value == nil {
-		c.bugOFF07(c.offsets.get(k.Group, p) != nil)
-		if !c.bugOFF02(e, k.Group, p) {
-			c.savePreviousOffset(e.Offset, groupPartition{k.Group, p})
-			c.offsets.drop(k.Group, p)
-		}
+		c.savePreviousOffset(e.Offset, groupPartition{k.Group, p})
+		c.offsets.drop(k.Group, p)
 		return
 	}
 	v := kmsg.NewOffsetCommitValue()
@@ -164,7 +161,6 @@ func (c *Coordinator) applyOffset(e *coord.Entry) {
 	if v.Version != offsetVersionExpiring {
 		o.expireMs = -1
 	}
-	c.bugOFF05(o)
 	if !e.Transactional {
 		c.savePreviousOffset(e.Offset, groupPartition{k.Group, p})
 	}
@@ -179,17 +175,8 @@ func (c *Coordinator) applyOffset(e *coord.Entry) {
 // ApplyMarker ends a producer's transaction: its offset commits now count, or are discarded.
 func (c *Coordinator) ApplyMarker(m coord.Marker) {
 	c.end = m.Offset + 1
-	if !c.bugOFF12(m) {
-		c.endTransaction(m)
-	}
-}
-
-func (c *Coordinator) endTransaction(m coord.Marker) {
 	for _, e := range c.offsets.txns[m.ProducerID] {
 		c.savePreviousOffset(m.Offset, e)
 	}
-	c.offsets.endTransaction(m.ProducerID, m.Commit, func(tx, now *offset) bool {
-		later := tx.recordOffset > now.recordOffset
-		return later || c.bugOFF08()
-	})
+	c.offsets.endTransaction(m.ProducerID, m.Commit)
 }

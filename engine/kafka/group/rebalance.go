@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/coord"
 	"trial/engine/timers"
@@ -119,9 +118,7 @@ func (c *Coordinator) completeJoin(g *classicGroup) {
 		m.isNew, m.pendingSync = false, true
 		c.restartSession(g, m)
 	}
-	if !c.bugGRP06() {
-		c.env.SetTimer(&g.syncTimer, c.env.Now().Add(g.rebalanceTimeout()))
-	}
+	c.env.SetTimer(&g.syncTimer, c.env.Now().Add(g.rebalanceTimeout()))
 }
 
 // electJoinedLeader makes sure that the group leader is a member that has joined. It returns
@@ -157,12 +154,6 @@ func (g *classicGroup) assertSessions() {
 // response cannot send heartbeats, so it stays. But one that never got its member id may be
 // gone, so it is removed.
 func (c *Coordinator) onSessionTimeout(g *classicGroup, m *classicMember) {
-	if g.byID[m.id] != m { // only the mutant GRP-14 keeps such timers
-		if c.loaded && c.groups[g.id] == g {
-			c.rebalance(g, "removing member "+m.id+" on heartbeat expiration.")
-		}
-		return
-	}
 	if !m.isNew && (m.awaitingJoin != nil || m.awaitingSync != nil) {
 		return
 	}
@@ -180,8 +171,6 @@ func (c *Coordinator) onSessionTimeout(g *classicGroup, m *classicMember) {
 func (g *classicGroup) resume(c *Coordinator) {
 	for _, m := range g.members {
 		c.restartSession(g, m)
-		c.bugSynG9(&m.timer, m.sessionTimeout, g.phaseStartMs)
-		c.bugSyn21(&m.timer)
 	}
 	if len(g.members) > 0 {
 		c.emitFormed(g, false)
@@ -190,15 +179,6 @@ func (g *classicGroup) resume(c *Coordinator) {
 		c.prepareRebalance(g, fmt.Sprintf("Freshly-loaded group %s (size %d) is over capacity %d. Rebalancing in order to give a chance for consumers to commit offsets",
 			g.id, len(g.members), c.env.Settings().MaxSize))
 	}
-}
-
-// defaultRebalanceTimeout is the rebalance timeout of a member that does not send one: its
-// session timeout.
-func (c *Coordinator) defaultRebalanceTimeout(session clock.Duration) clock.Duration {
-	if c.bugGRP16() {
-		return 0
-	}
-	return session
 }
 
 // recordBatch is a batch with the group's record. assigned returns the assignment of each

@@ -100,7 +100,6 @@ func (c *Coordinator) applyClassicGroup(e *coord.Entry) {
 		return
 	}
 	if e.Value == nil {
-		c.bugOFF07(c.groups[k.Group] != nil)
 		c.savePreviousGroup(e, k.Group)
 		c.removeGroup(k.Group)
 		return
@@ -116,7 +115,6 @@ func (c *Coordinator) applyClassicGroup(e *coord.Entry) {
 	c.savePreviousGroup(e, k.Group)
 	g := c.newClassicGroup(k.Group)
 	g.protocolType, g.generation, g.phaseStartMs = v.ProtocolType, v.Generation, v.CurrentStateTimestamp
-	c.bugBLD21(g)
 	if v.Protocol != nil {
 		g.protocol = *v.Protocol
 	}
@@ -140,7 +138,7 @@ func (c *Coordinator) loadMember(g *classicGroup, from kmsg.GroupMetadataValueMe
 		protocols: []protocol{{g.protocol, from.Subscription}}, assignment: from.Assignment,
 	}
 	if from.RebalanceTimeoutMillis < 0 {
-		m.rebalanceTimeout = c.defaultRebalanceTimeout(m.sessionTimeout)
+		m.rebalanceTimeout = m.sessionTimeout
 	}
 	m.timer.Class, m.timer.Fire = timers.GroupSession, func() { c.onSessionTimeout(g, m) }
 	return m

@@ -12,7 +12,7 @@ import (
 func (c *Coordinator) joinStaticMember(g *classicGroup, j *joinRequest) {
 	id := c.newMemberID(*j.instance)
 	old := g.statics[*j.instance]
-	if old == nil || c.bugGRP02() || g.phase != stable && c.bugGRP03() {
+	if old == nil {
 		c.addMember(g, j, id)
 		return
 	}
@@ -22,11 +22,6 @@ func (c *Coordinator) joinStaticMember(g *classicGroup, j *joinRequest) {
 	case stable:
 		c.replaceInStableGroup(g, old, j, id)
 	case completing:
-		if c.bugGRP04() {
-			m := c.replace(g, old, j, id)
-			m.respondJoin(g.joinResponse(m))
-			return
-		}
 		// The group leader may already be computing an assignment with the old member id: start
 		// a new rebalance.
 		m := c.replace(g, old, j, id)
@@ -85,7 +80,7 @@ func (c *Coordinator) replaceInStableGroup(g *classicGroup, old *classicMember, 
 			m.respondJoin(joinError("", code))
 		default:
 			r := g.joinResponse(m)
-			if r.SkipAssignment = m.id == g.leader && j.version >= 9 && !c.bugBLD31(); m.id == g.leader && !r.SkipAssignment {
+			if r.SkipAssignment = m.id == g.leader && j.version >= 9; m.id == g.leader && !r.SkipAssignment {
 				// This version has no field that tells the leader to skip the assignment
 				// (KIP-814). So the response names the old member id as the leader.
 				r.LeaderID, r.Members = old.id, nil
@@ -94,9 +89,7 @@ func (c *Coordinator) replaceInStableGroup(g *classicGroup, old *classicMember, 
 			m.respondJoin(r)
 		}
 	}
-	if c.bugEXT17() {
-		written(0)
-	} else if code := c.write(g.recordBatch((*classicMember).storedAssignment), written); code != 0 {
+	if code := c.write(g.recordBatch((*classicMember).storedAssignment), written); code != 0 {
 		// Nothing was written, and a new coordinator would have the old member. So restore it
 		// now. If its process no longer runs, its session expires.
 		m.respondJoin(joinError("", code))

@@ -127,18 +127,10 @@ func (c *Coordinator) writeAssignment(g *classicGroup, from []kmsg.SyncGroupRequ
 		for _, m := range g.members {
 			if m.respondSync(g.syncResponse(m)) {
 				c.emitSynced(g, m)
-				if !c.bugBLD32(m) {
-					c.restartSession(g, m)
-				}
+				c.restartSession(g, m)
 			}
 		}
 		c.env.Logf(engine.Info, "group %s: generation %d is stable with %d members", g.id, g.generation, len(g.members))
-	}
-	if c.bugGRP11() { // the response is sent before the record is committed
-		c.write(g.recordBatch(assignmentOf), ignoreResult)
-		end = c.end
-		written(0)
-		return
 	}
 	code := c.write(g.recordBatch(assignmentOf), written)
 	if end = c.end; code != 0 {
@@ -152,7 +144,7 @@ func (c *Coordinator) resetAssignments(g *classicGroup, code int16) {
 	g.writingAssignment = false
 	for _, m := range g.members {
 		m.assignment = []byte{}
-		if m.respondSync(syncError(code)) && !c.bugBLD32(m) {
+		if m.respondSync(syncError(code)) {
 			c.restartSession(g, m)
 		}
 	}

@@ -36,7 +36,6 @@ type world struct {
 	shares   shareCoordinator
 	topics   []Topic
 	metadata int64 // increases when a topic changes
-	mutant   string
 
 	facts      []engine.Fact
 	handedOver []*kmsg.OffsetCommitRequest
@@ -60,10 +59,8 @@ type waiter struct {
 	done func(int16)
 }
 
-func newWorld(t tb) *world { return newWorldWith(t, "") }
-
-func newWorldWith(t tb, mutant string) *world {
-	w := &world{t: t, mutant: mutant, settings: DefaultSettings(), autoCommit: true}
+func newWorld(t tb) *world {
+	w := &world{t: t, settings: DefaultSettings(), autoCommit: true}
 	w.settings.InitialRebalanceDelay = 3 * clock.Second
 	w.limits = Limits{Session: 45 * clock.Second, Heartbeat: 5 * clock.Second, AssignmentInterval: clock.Second, MaxSize: 1<<31 - 1}
 	w.topics = []Topic{{"a", [16]byte{1}, 4}, {"b", [16]byte{2}, 2}}
@@ -191,7 +188,6 @@ func (w *world) HandOver(r *kmsg.OffsetCommitRequest, done func(bool)) {
 	w.handedOver = append(w.handedOver, r)
 	done(len(w.handedOver) > 1) // the first attempt fails
 }
-func (w *world) Mutant() string { return w.mutant }
 
 func (w *world) MemberUUID() [16]byte { return w.Stream("group.ids").UUID() }
 func (w *world) Topic(name string) (Topic, bool) {

@@ -84,7 +84,6 @@ func (l *Log) AppendLeader(a *Append, leaderEpoch int32) (Result, int16) {
 			return Result{}, code
 		}
 		if original != nil {
-			l.bugSyn08(a)
 			return l.duplicate(original), 0
 		}
 	}
@@ -125,9 +124,6 @@ func (l *Log) AppendFollower(a *Append) error {
 	next, last := l.next, l.lastBatchEpoch()
 	if len(a.Data) == 0 {
 		return record.ErrShort
-	}
-	if l.bugEXT14(a.Data) {
-		return ErrOutOfOrder
 	}
 	for rest := a.Data; len(rest) > 0; {
 		b, r, err := record.Next(rest)

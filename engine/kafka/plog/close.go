@@ -135,7 +135,7 @@ func (l *Log) finalFiles() (files [][]step, entries bool) {
 	last := len(l.segs) - 1
 	for i, s := range l.segs[:last] {
 		if !s.finalized || s.indexOutdated {
-			files, entries = append(files, l.orderedFiles(s, l.segs[i+1].base)), !l.bugLOG01()
+			files, entries = append(files, l.orderedFiles(s, l.segs[i+1].base)), true
 		}
 	}
 	if s := l.segs[last]; !l.cleanEnd.unchanged(l) {
@@ -145,7 +145,7 @@ func (l *Log) finalFiles() (files [][]step, entries bool) {
 			s.snapshot = l.encodeProducers()
 		}
 		if !s.finalized || s.indexOutdated {
-			files, entries = append(files, l.filesOfSegment(s, l.next)...), entries || !l.bugLOG01()
+			files, entries = append(files, l.filesOfSegment(s, l.next)...), true
 		}
 	}
 	if l.epochFile.firstDifference(l.epochs.entries) < math.MaxInt64 {

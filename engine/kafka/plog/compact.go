@@ -253,7 +253,7 @@ func (r *compaction) startCleaning() {
 			epochs = append(epochs, e.Start)
 		}
 	}
-	r.c.filter.Start(clean.Round{Epochs: epochs, Keys: r.c.Keys, NowMs: l.h.WallMs(), DeleteRetentionMs: l.cfg.DeleteRetentionMs, End: r.dirty.End, Mutant: l.cfg.Mutant})
+	r.c.filter.Start(clean.Round{Epochs: epochs, Keys: r.c.Keys, NowMs: l.h.WallMs(), DeleteRetentionMs: l.cfg.DeleteRetentionMs, End: r.dirty.End})
 	r.cleanNextGroup()
 }
 
@@ -291,7 +291,7 @@ func (l *Log) lastRecords() map[int64]clean.LastRecord {
 		p := l.producers.byID[id]
 		r := clean.LastRecord{Offset: -1, Epoch: p.epoch}
 		if p.n > 0 {
-			r.Offset, r.Sequence = p.batches[p.n-1].Last, p.batches[p.n-1].LastSeq
+			r.Offset = p.batches[p.n-1].Last
 			for i := range p.n - 1 {
 				r.Earlier = append(r.Earlier, p.batches[i].Last)
 			}
@@ -314,7 +314,7 @@ func (r *compaction) filterFrom(i int) {
 	}
 	s := r.groups[0][i]
 	end := r.l.segs[slices.Index(r.l.segs, s)+1].base
-	r.withAborted(s.base, end, r.bugBLD24(r.c.filter.Aborted), func() {
+	r.withAborted(s.base, end, r.c.filter.Aborted, func() {
 		r.feedSegment(s, feed, r.write, func(bool) { r.filterFrom(i + 1) })
 	})
 }

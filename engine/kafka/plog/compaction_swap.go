@@ -13,7 +13,6 @@ import (
 // Log.cleanUpFiles.
 func (r *compaction) syncNewSegment() {
 	l, s := r.l, r.newSegment
-	r.bugClean()
 	s.addToTimeIndex()
 	s.hasIndexFiles, s.dirty, s.finalized, s.txns = true, false, true, r.c.filter.Kept()
 	steps := append([]step{onFile(engine.OpSyncFile, &s.file)}, l.indexSteps(s, format.Cleaned, true)...)

@@ -47,8 +47,6 @@ type Config struct {
 
 	// Exact uses values of 0 as they are. Otherwise they mean Kafka's defaults.
 	Exact bool
-
-	Mutant string
 }
 
 // DefaultConfig returns Kafka's defaults (TopicConfig, ServerLogConfigs).

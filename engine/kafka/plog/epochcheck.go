@@ -16,7 +16,7 @@ import (
 // batch if the file begins above the log start offset.
 func (r *recovery) checkEpochs() {
 	l := r.l
-	if l.start >= l.next || r.bugEpochFile() {
+	if l.start >= l.next {
 		r.end(nil)
 		return
 	}

@@ -15,13 +15,12 @@ import (
 // batches. So the file is written in the background, and only the recovery point and SavedStart
 // depend on it.
 type epochFile struct {
-	busy            bool
-	writeAgain      bool
-	file            engine.FileID
-	writing         []view.EpochStart
-	written         []view.EpochStart // content of the file that is durable
-	waiting         []func()          // see WhenStartSaved
-	afterTruncation bool              // for mutant LOG-03: the next write follows a truncation
+	busy       bool
+	writeAgain bool
+	file       engine.FileID
+	writing    []view.EpochStart
+	written    []view.EpochStart // content of the file that is durable
+	waiting    []func()          // see WhenStartSaved
 }
 
 // noDifference is the result of parts for equal lists of leader epochs.
@@ -56,7 +55,7 @@ func (l *Log) saveEpochs() {
 		return
 	}
 	f.busy = true
-	l.run(l.savedEpochs, l.bugLOG03(l.epochSteps())...)
+	l.run(l.savedEpochs, l.epochSteps()...)
 }
 
 func (l *Log) epochSteps() []step {

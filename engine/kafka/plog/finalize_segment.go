@@ -53,11 +53,7 @@ func (l *Log) finalizeSegments() {
 // finalizeSteps returns the steps that write the index files and the snapshot of a complete
 // segment. The time index gets a last entry (LogSegment.onBecomeInactiveSegment).
 func (l *Log) finalizeSteps(s *segment, end int64) []step {
-	steps := l.orderedFiles(s, end)
-	if l.bugLOG01() {
-		return steps
-	}
-	return append(steps, onPath(engine.OpSyncDir, l.dir))
+	return append(l.orderedFiles(s, end), onPath(engine.OpSyncDir, l.dir))
 }
 
 // orderedFiles returns the steps of filesOfSegment, one file after the other. A restart trusts a
@@ -78,7 +74,7 @@ func (l *Log) filesOfSegment(s *segment, end int64) [][]step {
 	files := l.indexFiles(s, "", s.hasIndexFiles)
 	s.hasIndexFiles = true
 	if s.snapshot != nil {
-		files = append(files, l.bugLOG06(l.writeSmallFile(format.SegmentName(end, format.Snapshot), s.snapshot, l.addSnapshot(end))))
+		files = append(files, l.writeSmallFile(format.SegmentName(end, format.Snapshot), s.snapshot, l.addSnapshot(end)))
 	}
 	return files
 }

@@ -3,7 +3,6 @@ package plog
 import (
 	"errors"
 	"fmt"
-	"math"
 	"path"
 	"slices"
 
@@ -97,22 +96,19 @@ func (r *recovery) loadEpochs(err error) {
 	l := r.l
 	l.readFile(format.LeaderEpochs, func(data []byte, err error) {
 		epochs, bad := format.ParseEpochs(data)
-		if r.epochFileUsed = err == nil && (bad == nil && len(epochs) > 0 || r.bugLOG03Accept(bad)); r.epochFileUsed {
+		if r.epochFileUsed = err == nil && bad == nil && len(epochs) > 0; r.epochFileUsed {
 			for _, e := range epochs {
 				l.epochs.entries = append(l.epochs.entries, view.EpochStart(e))
 			}
 			l.epochFile.written = slices.Clone(l.epochs.entries)
-			r.epochStart = math.MaxInt64
-			if len(epochs) > 0 {
-				r.epochStart = epochs[0].Start
-			}
+			r.epochStart = epochs[0].Start
 		}
 		r.epochFileInvalid = err != nil || bad != nil
 		if err != nil && !errors.Is(err, engine.ErrNotExist) {
 			r.end(err)
 			return
 		}
-		if bad != nil && err == nil && !r.epochFileUsed {
+		if bad != nil && err == nil {
 			l.h.Probe("plog.epochs.damaged")
 			l.warnOfDamage("log %s: %s is damaged, and is rebuilt from the records: %v", l.dir, format.LeaderEpochs, bad)
 		}

@@ -32,7 +32,7 @@ func (l *Log) checkProducers(a *Append) (original *ProducerBatch, code int16) {
 		case a.Origin == OriginClient:
 			original, code = l.checkClientBatch(a, b)
 		case b.Control():
-			code = l.producers.checkMarker(b, l.bugEXT23(b, a.TransactionVersion))
+			code = l.producers.checkMarker(b, a.TransactionVersion)
 		default:
 			code = l.checkCoordinatorBatch(a, b)
 		}
@@ -45,7 +45,7 @@ func (l *Log) checkProducers(a *Append) (original *ProducerBatch, code int16) {
 
 // checkClientBatch checks the batch of a produce request.
 func (l *Log) checkClientBatch(a *Append, b record.Batch) (original *ProducerBatch, code int16) {
-	original, code = l.producers.check(b, l.duplicateDepth())
+	original, code = l.producers.check(b)
 	switch {
 	case original != nil, code == kerr.InvalidProducerEpoch.Code:
 		return original, code
@@ -55,7 +55,7 @@ func (l *Log) checkClientBatch(a *Append, b record.Batch) (original *ProducerBat
 	case code != 0:
 		l.h.Probe("plog.append.out-of-order")
 		return nil, code
-	case l.bugIDM05(b), !l.continuesVerified(b):
+	case !l.continuesVerified(b):
 		l.h.Probe("plog.append.unverified-sequence")
 		return nil, kerr.OutOfOrderSequenceNumber.Code
 	}

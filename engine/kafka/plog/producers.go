@@ -78,7 +78,7 @@ const noProducerEpoch = -1
 
 // check compares a client's batch with the producer state (ProducerAppendInfo). It returns the
 // original if the batch is a duplicate, or the code that rejects it.
-func (ps *producers) check(b record.Batch, depth int) (original *ProducerBatch, code int16) {
+func (ps *producers) check(b record.Batch) (original *ProducerBatch, code int16) {
 	p := ps.byID[b.ProducerID()]
 	if p == nil {
 		return nil, 0 // unknown, perhaps expired: any sequence number may be the first
@@ -94,7 +94,7 @@ func (ps *producers) check(b record.Batch, depth int) (original *ProducerBatch, 
 		return nil, 0
 	}
 	last := b.LastSequence()
-	for i := max(p.n-depth, 0); i < p.n; i++ {
+	for i := range p.n {
 		if p.batches[i].FirstSeq == seq && p.batches[i].LastSeq == last {
 			return &p.batches[i], 0
 		}
@@ -178,9 +178,6 @@ func (l *Log) applyToProducers(e *entry) {
 		l.indexTxn(a)
 	}
 }
-
-// duplicateDepth is the number of stored batches per producer that are checked for duplicates.
-func (l *Log) duplicateDepth() int { return l.bugIDM02(numBatchesToRetain) }
 
 func (p *producer) view() Producer {
 	return Producer{ID: p.id, Epoch: p.epoch, CoordinatorEpoch: p.coordinatorEpoch, TxnFirst: p.txnFirst, TimestampMs: p.lastMs, Batches: append([]ProducerBatch(nil), p.batches[:p.n]...)}

@@ -138,7 +138,6 @@ func (r *recovery) onReadDone(op *engine.DiskOp) {
 func (r *recovery) accept(e *entry) {
 	l := r.l
 	l.end = e.next() // pages below the end may be dropped from memory
-	first := r.seg.size == 0
 	if e.base == r.scannedFrom {
 		r.scannedFromEpoch = e.epoch
 	}
@@ -146,9 +145,7 @@ func (r *recovery) accept(e *entry) {
 	if e.marker == abortMarker && r.aborted == nil {
 		r.aborted = r.seg
 	}
-	if !r.bugSynW19(e, first) {
-		l.epochs.assign(e.epoch, e.base)
-	}
+	l.epochs.assign(e.epoch, e.base)
 	r.next = e.next()
 }
 
@@ -175,7 +172,7 @@ func (r *recovery) removeInvalid(cut int64) {
 		steps = append(steps, truncated(&r.seg.file, cut))
 	}
 	for _, s := range l.segs {
-		if !s.finalized && !r.bugLOG05(s) {
+		if !s.finalized {
 			steps = append(steps, onFile(engine.OpSyncFile, &s.file))
 		}
 	}
@@ -211,11 +208,7 @@ func (r *recovery) onFilesReady(err error) {
 	}
 	l.next, l.written, l.end, l.synced = r.next, r.next, r.next, r.next
 	r.known.Start = r.verifiedStart()
-	start, anew := r.known.Start, r.known.Start > r.next
-	if r.bugLOG12() {
-		start, anew = 0, true
-	}
-	if anew {
+	if start := r.known.Start; start > r.next {
 		l.h.Probe("plog.recovery.below-start")
 		l.h.Logf(engine.Warn, "log %s: log end offset %d is below log start offset %d; the log restarts there, empty", l.dir, r.next, start)
 		l.run(func(err error) {

@@ -19,7 +19,6 @@ func (l *Log) RaiseStart(to int64) bool {
 	if l.epochs.truncateFromStart(to) {
 		l.saveEpochs()
 	}
-	l.bugIDM07()
 	l.check()
 	return true
 }
@@ -61,7 +60,7 @@ func (l *Log) Expire(hw func() int64) {
 		} else if s.size == 0 {
 			break
 		}
-		if committed < end && !l.bugEXT04(end) {
+		if committed < end {
 			break
 		}
 		bySize := l.cfg.Delete && l.cfg.RetentionBytes >= 0 && over >= s.size
@@ -85,7 +84,6 @@ func (l *Log) Expire(hw func() int64) {
 		over -= s.size
 	}
 	if n > 0 {
-		l.bugEXT04Removed(n, committed)
 		l.removeFirstSegments(n)
 	}
 }
@@ -126,7 +124,6 @@ func (l *Log) removeFirstSegments(n int) {
 		l.start = base
 		l.epochs.truncateFromStart(base)
 		l.saveEpochs()
-		l.bugIDM07()
 		if l.onStart != nil {
 			l.later(l.onStart)
 		}

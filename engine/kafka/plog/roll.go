@@ -72,7 +72,7 @@ func (l *Log) create(s *segment) {
 			return
 		}
 		s.awaitsFile = false
-		l.sync.dirDirty = !l.bugLOG01()
+		l.sync.dirDirty = true
 		l.sync.wanted = true
 		l.jobDone()
 	}, steps...)

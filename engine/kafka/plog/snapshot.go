@@ -42,7 +42,7 @@ func (l *Log) encodeProducers() []byte {
 	if l.producers.stale {
 		return nil
 	}
-	return l.bugSyn27(l.bugSyn22(l.producers.encode()))
+	return l.producers.encode()
 }
 
 func (ps *producers) encode() []byte {
@@ -165,7 +165,7 @@ func (l *Log) loadSnapshot(offsets []int64, done func(from int64, list []format.
 		if bad == nil {
 			bad = checkProducerOffsets(offsets[n], list)
 		}
-		if (err != nil || bad != nil) && !l.bugLOG06Accept() {
+		if err != nil || bad != nil {
 			l.h.Probe("plog.snapshot.damaged")
 			l.cleanEnd.seg = nil
 			l.warnOfDamage("log %s: %s is damaged, and the producer state is rebuilt from the records: %v", l.dir, format.SegmentName(offsets[n], format.Snapshot), cmp.Or(err, bad))
@@ -237,7 +237,7 @@ func (l *Log) ExpireProducers(afterMs int64) (gone []int64) {
 		return nil
 	}
 	for _, id := range l.producers.ids() {
-		if p := l.producers.byID[id]; p.txnFirst < 0 && p.lastMs != record.NoTimestamp && now-l.bugTXN16(p, p.lastMs) >= afterMs {
+		if p := l.producers.byID[id]; p.txnFirst < 0 && p.lastMs != record.NoTimestamp && now-p.lastMs >= afterMs {
 			delete(l.producers.byID, id)
 			gone = append(gone, id)
 		}

@@ -24,12 +24,10 @@ type syncer struct {
 	dirDirty bool       // the directory has entries that no round covers
 	dirOp    engine.DiskOp
 
-	concurrent int // flushes that mutant LOG-18 runs concurrently with the round
-
 	onSynced func(op *engine.DiskOp)
 }
 
-func (y *syncer) busy() bool { return y.ops+y.concurrent > 0 }
+func (y *syncer) busy() bool { return y.ops > 0 }
 
 // Sync makes everything durable that is visible now. done may be nil. Concurrent calls share
 // rounds. An error means that the log is offline.
@@ -102,11 +100,7 @@ func (l *Log) armFlushTimer() {
 // startSync begins a round if one was requested and nothing prevents it.
 func (l *Log) startSync() {
 	y := &l.sync
-	if y.busy() {
-		l.bugLOG18()
-		return
-	}
-	if !y.wanted || l.failure != nil || l.queue.job != nil && l.queue.job.alone {
+	if y.busy() || !y.wanted || l.failure != nil || l.queue.job != nil && l.queue.job.alone {
 		return
 	}
 	y.wanted = false
@@ -115,7 +109,7 @@ func (l *Log) startSync() {
 	l.h.StopTimer(&l.flushTimer)
 	for _, s := range y.dirty {
 		s.dirty = false
-		if !s.removed || s.expired && s.file != 0 || l.bugBLD01(s) {
+		if !s.removed || s.expired && s.file != 0 {
 			y.ops++
 			s.syncOp = engine.DiskOp{Kind: engine.OpSyncFile, Volume: l.vol, File: s.file, Done: y.onSynced}
 			l.h.Disk(&s.syncOp)
@@ -165,13 +159,12 @@ func (l *Log) endSync() {
 // error.
 func (l *Log) endFlush(captured int64, err error, waiters []func(error)) {
 	if err != nil {
-		l.bugBLD01Failed(err)
 		l.fail(err) // the kernel may have dropped the dirty pages, so another sync would prove nothing
 	} else if l.failure != nil {
 		err = ErrOffline
 	}
 	if err == nil {
-		l.synced = l.bugLOG18Synced(captured, max(l.synced, captured))
+		l.synced = max(l.synced, captured)
 		if l.onDurable != nil && l.fullTruncations == 0 {
 			l.onDurable(l.synced)
 		}

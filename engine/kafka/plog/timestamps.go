@@ -88,7 +88,7 @@ func (q *search) segment(k int) {
 	if k+1 < len(l.segs) {
 		end = l.segs[k+1].base
 	}
-	start := l.bugSynW20(s, q.ts, s.lookupTime(q.ts))
+	start := s.lookupTime(q.ts)
 	if q.segmentMax = math.MaxInt64; q.max {
 		start = s.lookupMaxTime(q.limit)
 		if end <= q.limit && s.maxAt >= q.from {

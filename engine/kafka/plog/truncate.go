@@ -49,9 +49,7 @@ func (l *Log) TruncateTo(offset int64, done func(err error)) {
 		newNext = min(offset, l.segs[at+1].base)
 	}
 	l.truncating++
-	if !l.bugREP15(newNext, offset) {
-		l.epochs.truncateFromEnd(offset)
-	}
+	l.epochs.truncateFromEnd(offset)
 	if newNext >= l.next {
 		l.enqueue(&job{run: func() { l.later(func() { l.endTruncate(nil, done) }) }, fail: done})
 		return
@@ -82,15 +80,13 @@ func (l *Log) truncateOffsets(next int64) {
 	l.queue.truncate(next)
 	l.sync.truncate(next)
 	l.next, l.written, l.end, l.synced = next, min(l.written, next), min(l.end, next), min(l.synced, next)
-	if !l.bugIDM06() {
-		ps := &l.producers
-		if !ps.stale {
-			ps.indexed = next
-		}
-		ps.stale, ps.upto, ps.submittedSince, ps.indexed = true, next, nil, min(ps.indexed, next)
-		ps.unreadable = false
-		ps.txns.truncate(next)
+	ps := &l.producers
+	if !ps.stale {
+		ps.indexed = next
 	}
+	ps.stale, ps.upto, ps.submittedSince, ps.indexed = true, next, nil, min(ps.indexed, next)
+	ps.unreadable = false
+	ps.txns.truncate(next)
 }
 
 // truncateFiles removes the later segments, each durably, the last one first. Then it truncates the
@@ -166,7 +162,6 @@ func (l *Log) endTruncate(err error, done func(error)) {
 	}
 	writesRemovedEpoch := l.epochFile.busy && !slices.Equal(l.epochFile.writing, l.epochs.entries)
 	if (err == nil || damaged) && (writesRemovedEpoch || l.epochFile.firstDifference(l.epochs.entries) < math.MaxInt64) {
-		l.epochFile.afterTruncation = true
 		l.saveEpochs()
 	}
 	l.notifyStartSaved()

@@ -58,7 +58,7 @@ func (l *Log) TakeOver(old *Log) { l.verifying, l.guards = old.verifying, old.gu
 // hasOngoingTransaction reports whether a producer has an open transaction in an epoch.
 func (l *Log) hasOngoingTransaction(producer int64, epoch int16) bool {
 	p := l.producers.byID[producer]
-	return p != nil && p.txnFirst >= 0 && (p.epoch == epoch || l.bugTXN17(p, epoch))
+	return p != nil && p.txnFirst >= 0 && p.epoch == epoch
 }
 
 // unverified reports whether a batch would begin a transaction without a valid guard.
@@ -67,7 +67,7 @@ func (l *Log) unverified(a *Append, b record.Batch) bool {
 		return false
 	}
 	v := l.verifying[b.ProducerID()]
-	return (v == nil || a.Guard != v.guard) && !l.bugTXN01()
+	return v == nil || a.Guard != v.guard
 }
 
 // continuesVerified returns false for a batch if one with a lower sequence number is being

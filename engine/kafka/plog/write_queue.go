@@ -107,7 +107,7 @@ func (l *Log) write(a *Append) {
 	if a.seg.file == 0 {
 		must.Fail("log %s: write to a segment without an open file", l.dir)
 	}
-	a.op = engine.DiskOp{Kind: engine.OpAppend, Volume: l.vol, File: a.seg.file, Pos: a.pos, AtPos: !l.bugLOG07Position(), Data: a.Data, Done: l.queue.onWritten}
+	a.op = engine.DiskOp{Kind: engine.OpAppend, Volume: l.vol, File: a.seg.file, Pos: a.pos, AtPos: true, Data: a.Data, Done: l.queue.onWritten}
 	l.h.Disk(&a.op)
 }
 
@@ -123,16 +123,11 @@ func (l *Log) onWritten(op *engine.DiskOp) {
 		return
 	}
 	if err := l.writeError(a); err != nil {
-		if l.bugLOG08(a) {
-			l.finish(a, err)
-		} else {
-			l.fail(err)
-			l.finish(a, err)
-			return
-		}
-	} else {
-		l.wrote(a)
+		l.fail(err)
+		l.finish(a, err)
+		return
 	}
+	l.wrote(a)
 	l.completeFlushed()
 	l.pump()
 }
@@ -143,8 +138,6 @@ func (l *Log) writeError(a *Append) error {
 	switch {
 	case op.Err != nil:
 		return op.Err
-	case l.bugLOG07(a):
-		return nil
 	case op.N < len(op.Data):
 		return fmt.Errorf("%w: %d of %d bytes written to %s", engine.ErrIO, op.N, len(op.Data), l.dir)
 	case op.Pos != a.pos:

@@ -107,9 +107,6 @@ func (c *Coordinator) addToTransaction(name string, sender producer, more []part
 		m.previousID, m.state, m.updatedMs, m.clientVersion = m.id, ongoing, c.env.WallMs(), version
 		m.partitions = union(m.partitions, more)
 		c.writeChange(name, m, lastProducer, func(code int16) { respond(result{code, noProducer}) })
-		if t.pendingWrite && c.bugTXN11() {
-			respond(result{0, noProducer})
-		}
 	}
 }
 
@@ -120,9 +117,6 @@ func (c *Coordinator) verify(name string, sender producer) func(partition) int16
 	state := &initialMetadata
 	if t != nil {
 		state = &t.committed
-		if t.pendingWrite && c.bugTXN11() {
-			state = &t.metadata
-		}
 	}
 	code := int16(0)
 	switch {

@@ -41,8 +41,6 @@ type Coordinator struct {
 	highEpochs        *engine.Site // buggify: a transactional id starts with an epoch close to the maximum
 	stateEmitted      bool         // the checkers have received the complete state
 	changesSinceState int          // committed changes since then
-
-	inherited map[string]int64 // mutant EXT-13: start of the transactions of an earlier coordinator
 }
 
 var _ coord.StateMachine = (*Coordinator)(nil)
@@ -64,7 +62,6 @@ type txn struct {
 	unmarked     []partition // partitions without a marker yet, after PrepareCommit or PrepareAbort
 	superseded   bool        // a partition has rejected its marker, so a newer coordinator completes the transaction
 	misplaced    bool        // the id belongs to another partition, see Moved
-	abandoned    bool        // mutant BLD-09: nothing ends the prepared transaction
 }
 
 // transitionInProgress reports whether a change is in progress
@@ -136,7 +133,6 @@ func (c *Coordinator) Loaded(leaderEpoch int32) {
 
 func (c *Coordinator) start() {
 	c.ready = true
-	c.bugEXT13Loaded()
 	for _, t := range c.all {
 		t.committed = t.metadata
 		c.startRemoveTimer()
@@ -195,18 +191,14 @@ func (c *Coordinator) write(respond func(code int16), changes ...change) bool {
 		b.Timeout = clock.Ms(int64(m.timeoutMs)) // TransactionStateManager.appendTransactionToLog; 0 for tombstones
 	}
 	code := c.log.Write(b, func(code int16) {
-		switch {
-		case code == 0 && c.bugBLD08(changes):
-			return
-		case code == 0:
+		if code == 0 {
 			c.applyCommitted(changes)
-		case !c.bugTXN14(changes, true):
+		} else {
 			c.onWriteTimeout(changes)
 		}
 		respond(code)
 	})
 	if code != 0 {
-		c.bugTXN14(changes, false)
 		respond(code)
 		return false
 	}

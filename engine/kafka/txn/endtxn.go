@@ -40,7 +40,6 @@ func (c *Coordinator) EndTxn(req *kmsg.EndTxnRequest, done func(*kmsg.EndTxnResp
 		e.respond(errorResult(kerr.CoordinatorLoadInProgress))
 	case c.txns[e.name] == nil:
 		e.respond(errorResult(kerr.InvalidProducerIDMapping))
-	case req.Version > 4 && c.bugTXN02(e):
 	case req.Version > 4:
 		c.endTransactionV2(e, -1)
 	default:
@@ -56,7 +55,7 @@ func (c *Coordinator) endTransactionV1(e *endTxnRequest) {
 	switch {
 	case t.committed.id != e.sender.id:
 		e.respond(errorResult(kerr.InvalidProducerIDMapping))
-	case e.sender.epoch != t.committed.epoch && !c.bugTXN04(e.sender.epoch, t.committed.epoch):
+	case e.sender.epoch != t.committed.epoch:
 		e.respond(errorResult(kerr.ProducerFenced))
 	case t.transitionInProgress():
 		e.respond(errorResult(kerr.ConcurrentTransactions))
@@ -86,10 +85,6 @@ func (c *Coordinator) endTransactionV1(e *endTxnRequest) {
 // produce request may have been lost before or after the transaction was started.
 func (c *Coordinator) endTransactionV2(e *endTxnRequest, newID int64) {
 	t := c.txns[e.name]
-	if c.bugBLD30(t, e.sender) {
-		e.respond(errorResult(kerr.ProducerFenced))
-		return
-	}
 	if t.transitionInProgress() { // check this first: the producer may have received a new producer id before its change is committed here
 		e.respond(errorResult(kerr.ConcurrentTransactions))
 		return
@@ -100,13 +95,12 @@ func (c *Coordinator) endTransactionV2(e *endTxnRequest, newID int64) {
 	switch {
 	case t.id != e.sender.id && !rotated:
 		e.respond(errorResult(kerr.InvalidProducerIDMapping))
-	case !repeated && e.sender.epoch != t.epoch && !c.bugTXN04(e.sender.epoch, t.epoch):
+	case !repeated && e.sender.epoch != t.epoch:
 		e.respond(errorResult(kerr.ProducerFenced))
 	case repeated && t.state == e.completeState():
 		c.env.Probe("txn.end.repeated")
-		next := c.bugSyn05(e.sender, t.producer)
-		c.emitProducerConfirmed(e.name, next)
-		e.respond(result{0, next})
+		c.emitProducerConfirmed(e.name, t.producer)
+		e.respond(result{0, t.producer})
 	case repeated, t.state != ongoing && e.prepareState == prepareCommit:
 		e.respond(errorResult(kerr.InvalidTxnState))
 	case epochExhausted(t.epoch) && newID < 0:
@@ -129,7 +123,7 @@ func (c *Coordinator) endTransactionV2(e *endTxnRequest, newID int64) {
 				e.respond(result{code, noProducer})
 				return
 			}
-			next := c.bugTXN21(m, m.completed(0).producer)
+			next := m.completed(0).producer
 			c.emitProducerConfirmed(e.name, next)
 			e.respond(result{0, next})
 		})

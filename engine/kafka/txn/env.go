@@ -51,6 +51,4 @@ type Env interface {
 	// HandOver sends the state of such an id to the coordinator of the partition that Kafka expects
 	// (Coordinator.Adopt). It calls done in a later event.
 	HandOver(m Moved, done func(producerID int64, code int16))
-	// Mutant returns the mutant of this run, "" without one.
-	Mutant() string
 }

@@ -39,10 +39,10 @@ func (c *Coordinator) abortTimedOut() {
 		if t.timeoutMs == math.MaxInt32 || t.startMs+int64(t.timeoutMs) >= now {
 			continue
 		}
-		if t.pendingWrite && c.env.Observed() {
-			c.env.Emit(view.TxnTimeoutDeferred{ID: t.name})
-		}
-		if t.pendingWrite || c.bugEXT13(t) {
+		if t.pendingWrite {
+			if c.env.Observed() {
+				c.env.Emit(view.TxnTimeoutDeferred{ID: t.name})
+			}
 			continue
 		}
 		if c.env.Observed() {

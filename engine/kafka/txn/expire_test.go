@@ -11,7 +11,7 @@ import (
 
 func TestTransactionTimeoutAbortsAndFencesTheProducer(t *testing.T) {
 	for _, version := range []int16{0, 2} {
-		w := newWorld(t, "")
+		w := newWorld(t)
 		w.version = version
 		x := w.beginTransaction(t, 3, a0)
 		w.sim.Run(59 * clock.Second)
@@ -25,7 +25,7 @@ func TestTransactionTimeoutAbortsAndFencesTheProducer(t *testing.T) {
 }
 
 func TestTransactionTimeoutContinuesAfterAFailover(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	w.beginTransaction(t, 3, a0)
 	w.sim.Run(50 * clock.Second)
 	w.failover(0)
@@ -34,7 +34,7 @@ func TestTransactionTimeoutContinuesAfterAFailover(t *testing.T) {
 }
 
 func TestTimeoutAbortIsRetriedAfterAFailedWrite(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	w.beginTransaction(t, 3, a0)
 	w.log.writeError = 15
 	w.sim.Run(100 * clock.Second)
@@ -46,7 +46,7 @@ func TestTimeoutAbortIsRetriedAfterAFailedWrite(t *testing.T) {
 }
 
 func TestUnusedTransactionalIDsExpire(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	const day = 24 * 3600 * clock.Second
 	x := w.beginTransaction(t, 3, a0)
 	w.end(t, 5, "x", x, true)
@@ -65,7 +65,7 @@ func TestUnusedTransactionalIDsExpire(t *testing.T) {
 }
 
 func TestManyTransactionalIDsExpireTogether(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	name := make([]byte, 1000)
 	for i := range 100 {
 		name[0] = byte('0' + i)
@@ -76,7 +76,7 @@ func TestManyTransactionalIDsExpireTogether(t *testing.T) {
 }
 
 func TestDescribeTransactions(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	want(t, "unknown", errorName(w.c.Describe("x").ErrorCode), "TRANSACTIONAL_ID_NOT_FOUND")
 	want(t, "no name", errorName(w.c.Describe("").ErrorCode), "INVALID_REQUEST")
 	x := w.beginTransaction(t, 3, a1, a0, b0)
@@ -87,7 +87,7 @@ func TestDescribeTransactions(t *testing.T) {
 }
 
 func TestListTransactionsFilters(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	x := w.beginTransaction(t, 3, a0)
 	w.init(t, "xy", noProducer)
 	w.init(t, "z", noProducer)
@@ -126,7 +126,7 @@ func TestListTransactionsFilters(t *testing.T) {
 }
 
 func TestFactsOfCommittedChangesAndCompleteStates(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	x := w.beginTransaction(t, 3, a0)
 	w.end(t, 5, "x", x, true)
 	w.sim.Run(clock.Second)

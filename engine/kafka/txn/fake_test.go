@@ -23,7 +23,6 @@ type world struct {
 	settings   Settings
 	version    int16 // transaction.version
 	nextID     int64
-	mutant     string
 	highEpochs bool // producer epochs start near the maximum
 	facts      []engine.Fact
 
@@ -38,8 +37,8 @@ type world struct {
 	rightPartition *world // coordinator of the right partition for all ids except "own"; nil: this one
 }
 
-func newWorld(t testhost.T, mutant string) *world {
-	w := &world{version: 2, nextID: 1000, mutant: mutant, parts: map[partition]*fakePartition{}}
+func newWorld(t testhost.T) *world {
+	w := &world{version: 2, nextID: 1000, parts: map[partition]*fakePartition{}}
 	w.sim = testhost.New(t, sim.Options{Nodes: []sim.NodeSpec{{ID: 1}}})
 	w.sim.OnFact = func(_ engine.NodeID, f engine.Fact) { w.facts = append(w.facts, f) }
 	w.Host = w.sim.Boot(1)
@@ -59,7 +58,6 @@ func (w *world) Site(string) *engine.Site {
 
 func (w *world) Settings() Settings        { return w.settings }
 func (w *world) TransactionVersion() int16 { return w.version }
-func (w *world) Mutant() string            { return w.mutant }
 
 func (w *world) Misplaced(id string) bool { return w.rightPartition != nil && id != "own" }
 

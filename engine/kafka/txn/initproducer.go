@@ -93,18 +93,14 @@ func (c *Coordinator) initProducerID(in *initProducerIDRequest, newID int64) {
 		m.previousID = t.id
 	}
 	m.state, m.timeoutMs, m.partitions, m.startMs, m.updatedMs = empty, in.timeoutMs, nil, -1, c.env.WallMs()
-	respond := func(code int16) {
+	c.writeChange(in.name, m, lastProducer, func(code int16) {
 		if code != 0 {
 			in.respond(result{code, noProducer})
 			return
 		}
 		c.emitProducerConfirmed(in.name, m.producer)
 		in.respond(result{0, m.producer})
-	}
-	c.writeChange(in.name, m, lastProducer, respond)
-	if t = c.txns[in.name]; t != nil && t.pendingWrite && c.bugSyn04() {
-		respond(0)
-	}
+	})
 }
 
 // hasProducerID reports whether a producer has the current producer id of the transactional id, or the
@@ -150,7 +146,7 @@ func (c *Coordinator) fence(t *txn, newID int64, respond func(r result)) {
 			m.nextID = newID
 		}
 	}
-	if m.epoch < math.MaxInt16 && !c.bugTXN03(&m) {
+	if m.epoch < math.MaxInt16 {
 		m.epoch++
 	}
 	m.previousID, m.state, m.updatedMs = m.id, prepareAbort, c.env.WallMs()

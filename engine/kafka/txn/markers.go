@@ -122,13 +122,9 @@ func (c *Coordinator) sendQueue(q *markerQueue) {
 	}
 	c.env.SendMarkers(q.broker, req, func(resp *kmsg.WriteTxnMarkersResponse, err error) {
 		if c.unloaded {
-			c.bugBLD09Late(list)
 			return
 		}
 		q.inFlight = false
-		if c.bugSyn34(q, list, err) {
-			return
-		}
 		c.onMarkerResponse(list, resp, err)
 		c.sendMarkers()
 	})
@@ -159,7 +155,6 @@ func (c *Coordinator) onMarkerResponse(list []txnMarkers, resp *kmsg.WriteTxnMar
 				m.t.superseded = true
 				c.env.Probe("txn.marker.outdated")
 				c.env.Logf(engine.Info, "transaction %q: the leader of %s-%d rejected the marker: %v", m.t.name, p.topic, p.id, xkerr.ErrorForCode(code))
-			case c.bugBLD20(code):
 			default: // the broker is not the leader any more, or the partition cannot be written to now
 				retry = append(retry, p)
 			}
@@ -193,17 +188,12 @@ func markerCodes(resp *kmsg.WriteTxnMarkersResponse) map[markerKey]int16 {
 
 // completeTransaction completes a transaction after all its markers are written.
 func (c *Coordinator) completeTransaction(t *txn) {
-	if len(t.unmarked) > 0 || t.pendingWrite || !t.prepared() || t.bugBLD09() {
+	if len(t.unmarked) > 0 || t.pendingWrite || !t.prepared() {
 		return
 	}
 	m := t.completed(c.env.WallMs())
 	lastProducer := t.lastProducer
-	uncertain := func(code int16) {
-		if code != 0 {
-			c.bugTXN05(t, m)
-		}
-	}
-	if !c.write(uncertain, change{name: t.name, metadata: m}) {
+	if !c.write(func(int16) {}, change{name: t.name, metadata: m}) {
 		c.retryLater(func() { c.completeTransaction(t) })
 		return
 	}

@@ -12,7 +12,7 @@ import (
 
 func TestEndTxnWritesMarkersToAllPartitions(t *testing.T) {
 	for _, commit := range []bool{true, false} {
-		w := newWorld(t, "")
+		w := newWorld(t)
 		x := w.beginTransaction(t, 3, a0, a1, b0)
 		w.end(t, 5, "x", x, commit)
 		w.sim.Run(clock.Second)
@@ -28,7 +28,7 @@ func TestEndTxnWritesMarkersToAllPartitions(t *testing.T) {
 }
 
 func TestMarkersOfSeveralTransactionsShareARequest(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	who := map[string]producer{}
 	for _, name := range []string{"u", "v", "x", "y"} {
 		who[name] = w.init(t, name, noProducer).producer
@@ -54,7 +54,7 @@ func TestMarkersAreRetriedUntilTheyAreWritten(t *testing.T) {
 		"writes to the log fail": {func(w *world) { w.loseResponse = failWritesAfterMarker(w) }, func(w *world) { w.log.writeError = 0 }},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t, "")
+			w := newWorld(t)
 			x := w.beginTransaction(t, 3, a0, b0)
 			c.fail(w)
 			want(t, "EndTxn", w.end(t, 5, "x", x, true).errorName(), "OK")
@@ -81,7 +81,7 @@ func failWritesAfterMarker(w *world) func(int32, *kmsg.WriteTxnMarkersRequest) b
 }
 
 func TestDeletedPartitionNeedsNoMarker(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	x := w.beginTransaction(t, 3, a0, b0)
 	w.parts[a0].unavailable = true
 	w.end(t, 5, "x", x, true)
@@ -115,7 +115,7 @@ func TestPartitionWithoutLeaderGetsNoMarker(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t, "")
+			w := newWorld(t)
 			x := w.beginTransaction(t, 3, a0, b0)
 			leave(w, func() { want(t, "EndTxn", w.end(t, 5, "x", x, true).errorName(), "OK") })
 			w.sim.Run(clock.Second)
@@ -138,7 +138,7 @@ func TestPartitionWithoutLeaderGetsNoMarker(t *testing.T) {
 
 func TestNewCoordinatorWritesTheMissingMarkers(t *testing.T) {
 	for _, version := range []int16{4, 5} {
-		w := newWorld(t, "")
+		w := newWorld(t)
 		x := w.beginTransaction(t, 3, a0, b0)
 		w.parts[a0].unavailable = true
 		w.end(t, version, "x", x, true)
@@ -154,7 +154,7 @@ func TestNewCoordinatorWritesTheMissingMarkers(t *testing.T) {
 
 // The partition has a marker from a newer coordinator. So this coordinator is outdated and stops.
 func TestFencedCoordinatorStopsWritingMarkers(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	x := w.beginTransaction(t, 3, a0, b0)
 	w.parts[a0].of(x.id).coordinatorEpoch = 99
 	w.end(t, 5, "x", x, true)

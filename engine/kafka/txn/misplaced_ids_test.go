@@ -10,7 +10,7 @@ import (
 // newMisplacedPair returns the coordinator of a wrong partition and that of the right one. They send
 // markers to the same partitions.
 func newMisplacedPair(t testhost.T) (wrong, right *world) {
-	wrong, right = newWorld(t, ""), newWorld(t, "")
+	wrong, right = newWorld(t), newWorld(t)
 	right.parts, right.nextID = wrong.parts, 5000
 	return wrong, right
 }
@@ -169,7 +169,7 @@ func TestMisplacedTransactionIsNotTimedOut(t *testing.T) {
 }
 
 func TestAdoptRejectsInvalidStates(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	w.sim.Run(clock.Second)
 	dead := encode("x", &metadata{state: 7}, 2).Value
 	for _, m := range []Moved{{ID: "x"}, {ID: "x", Value: []byte{0}}, {ID: "x", Value: []byte("anything")}, {ID: "x", Value: dead}, {Value: dead}} {

@@ -20,12 +20,12 @@ import (
 // and responses are lost. At the end all faults stop, and the checker below must not have found a
 // violation.
 func TestTransactionsAreAtomicUnderRandomFaults(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) { runSchedule(t, "") })
+	rapid.Check(t, func(t *rapid.T) { runSchedule(t) })
 }
 
 // runSchedule runs one random schedule. t fails if a rule is violated.
-func runSchedule(t *rapid.T, bug string) {
-	w := newWorld(t, bug)
+func runSchedule(t *rapid.T) {
+	w := newWorld(t)
 	w.version = rapid.SampledFrom([]int16{2, 2, 1, 0}).Draw(t, "transaction.version")
 	w.highEpochs = rapid.Bool().Draw(t, "high epochs")
 	w.settings.AwaitsLeaders, w.settings.Repaired = true, true // otherwise transactions are not atomic, as in Kafka

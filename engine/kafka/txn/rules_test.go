@@ -48,14 +48,14 @@ func (w *world) beginTransaction(t testingT, version int16, parts ...partition) 
 }
 
 func TestNewTransactionalIDStartsAtEpochZero(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	x, y := w.init(t, "x", noProducer), w.init(t, "y", noProducer)
 	want(t, "x", x, result{0, producer{1001, 0}})
 	want(t, "y", y, result{0, producer{1002, 0}})
 }
 
 func TestEachInitProducerIDIncreasesTheEpoch(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	w.init(t, "x", noProducer)
 	want(t, "second", w.init(t, "x", noProducer), result{0, producer{1001, 1}})
 	want(t, "after a new coordinator", func() result { w.failover(0); w.sim.Run(clock.Millisecond); return w.init(t, "x", noProducer) }(), result{0, producer{1001, 2}})
@@ -63,7 +63,7 @@ func TestEachInitProducerIDIncreasesTheEpoch(t *testing.T) {
 
 // Source: KIP-360.
 func TestRepeatedInitProducerIDReturnsTheSameEpoch(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	first := w.init(t, "x", noProducer).producer
 	second := w.init(t, "x", first)
 	want(t, "next", second, result{0, producer{1001, 1}})
@@ -77,7 +77,7 @@ func TestRepeatedInitProducerIDReturnsTheSameEpoch(t *testing.T) {
 
 // Kafka compares the epoch only when no transaction is open (prepareInitProducerIdTransit).
 func TestInitProducerIDOfAFencedProducerAbortsTheOpenTransaction(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	fenced := w.init(t, "x", noProducer).producer
 	w.init(t, "x", noProducer)
 	w.beginTransaction(t, 5, a0)
@@ -90,7 +90,7 @@ func TestInitProducerIDOfAFencedProducerAbortsTheOpenTransaction(t *testing.T) {
 }
 
 func TestProducerWithExhaustedEpochIsFenced(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	w.init(t, "x", noProducer)
 	x := w.c.txns["x"]
 	x.epoch = 32766
@@ -101,7 +101,7 @@ func TestProducerWithExhaustedEpochIsFenced(t *testing.T) {
 }
 
 func TestInvalidInitProducerIDIsRejected(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	ask := func(change func(*kmsg.InitProducerIDRequest)) string {
 		req := initRequest("x", noProducer)
 		change(req)
@@ -126,7 +126,7 @@ func TestInvalidInitProducerIDIsRejected(t *testing.T) {
 
 // A client whose request version is older than PRODUCER_FENCED gets INVALID_PRODUCER_EPOCH (KIP-588).
 func TestOldVersionsGetInvalidProducerEpoch(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	old := w.beginTransaction(t, 3, a0)
 	w.init(t, "x", noProducer)
 	w.sim.Run(clock.Second)
@@ -139,7 +139,7 @@ func TestOldVersionsGetInvalidProducerEpoch(t *testing.T) {
 
 func TestInitProducerIDAbortsTheOpenTransaction(t *testing.T) {
 	for _, version := range []int16{0, 1, 2} {
-		w := newWorld(t, "")
+		w := newWorld(t)
 		w.version = version
 		old := w.beginTransaction(t, 3, a0, b0)
 		want(t, "while a transaction is open", w.init(t, "x", noProducer).errorName(), "CONCURRENT_TRANSACTIONS")
@@ -152,7 +152,7 @@ func TestInitProducerIDAbortsTheOpenTransaction(t *testing.T) {
 }
 
 func TestAddPartitionsRequiresTheCurrentProducer(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	x := w.init(t, "x", noProducer).producer
 	for name, c := range map[string]struct {
 		id    string
@@ -181,7 +181,7 @@ func TestAddPartitionsRequiresTheCurrentProducer(t *testing.T) {
 
 // Source: KIP-890 part 1.
 func TestVerifyOnlyReportsThePartitionsOfATransaction(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	x := w.beginTransaction(t, 3, a0)
 	verify := func(who producer) []string {
 		var names []string
@@ -202,7 +202,7 @@ func TestVerifyOnlyReportsThePartitionsOfATransaction(t *testing.T) {
 }
 
 func TestAddOffsetsAddsThePartitionOfTheGroup(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	x := w.beginTransaction(t, 3, a0)
 	req := kmsg.NewPtrAddOffsetsToTxnRequest()
 	req.Version, req.TransactionalID, req.ProducerID, req.ProducerEpoch, req.Group = 3, "x", x.id, x.epoch, "g"
@@ -230,7 +230,7 @@ func TestEndTxnUpToVersion4(t *testing.T) {
 		{completeAbort, "INVALID_TXN_STATE", "OK"},
 	} {
 		for _, commit := range []bool{true, false} {
-			w := newWorld(t, "")
+			w := newWorld(t)
 			x := w.reachState(t, c.from, 4)
 			answer := c.abort
 			if commit {
@@ -279,7 +279,7 @@ func TestEndTxnFromVersion5(t *testing.T) {
 		{completeCommit, "next", "INVALID_TXN_STATE", "INVALID_TXN_STATE", "same"},
 	} {
 		for name, answer := range map[string]string{"abort": c.abort, "abort repeated": c.abortRepeated, "commit": c.commit, "commit repeated": c.commitRepeated} {
-			w := newWorld(t, "")
+			w := newWorld(t)
 			w.init(t, "x", noProducer) // so that there is a previous epoch
 			x := w.reachState(t, c.from, 5)
 			who := x
@@ -301,7 +301,7 @@ func TestEndTxnFromVersion5(t *testing.T) {
 
 func TestExhaustedEpochLeadsToANewProducerID(t *testing.T) {
 	t.Run("by EndTxn", func(t *testing.T) {
-		w := newWorld(t, "")
+		w := newWorld(t)
 		w.highEpochs = true
 		x := w.beginTransaction(t, 3, a0)
 		first := x.id
@@ -323,7 +323,7 @@ func TestExhaustedEpochLeadsToANewProducerID(t *testing.T) {
 		want(t, "next transaction", errorName(w.add(t, 4, "x", x, false, a0)[0]), "OK")
 	})
 	t.Run("by InitProducerId", func(t *testing.T) {
-		w := newWorld(t, "")
+		w := newWorld(t)
 		w.highEpochs = true
 		x := w.init(t, "x", noProducer).producer
 		for first := x.id; x.id == first; {
@@ -334,7 +334,7 @@ func TestExhaustedEpochLeadsToANewProducerID(t *testing.T) {
 		want(t, "epoch of the new producer id", x.epoch, int16(0))
 	})
 	for _, version := range []int16{1, 2} {
-		w := newWorld(t, "")
+		w := newWorld(t)
 		w.highEpochs, w.version = true, version
 		var x producer
 		seen := map[producer]bool{}
@@ -352,7 +352,7 @@ func TestExhaustedEpochLeadsToANewProducerID(t *testing.T) {
 }
 
 func TestUncommittedChangesAreNotVisible(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	x := w.beginTransaction(t, 3, a0)
 	w.log.blocked = true
 	var got *kmsg.EndTxnResponse
@@ -372,7 +372,7 @@ func TestUncommittedChangesAreNotVisible(t *testing.T) {
 // KAFKA-5351: the client gets a retriable error, and the change remains valid when it is committed
 // later.
 func TestTimedOutWriteCanStillBeCommitted(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	w.settings.Repaired = true
 	x := w.beginTransaction(t, 3, a0)
 	w.log.blocked = true
@@ -386,7 +386,7 @@ func TestTimedOutWriteCanStillBeCommitted(t *testing.T) {
 }
 
 func TestOnlyTheNextCoordinatorKnowsATimedOutWrite(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	x := w.beginTransaction(t, 3, a0)
 	w.log.blocked = true
 	want(t, "EndTxn", w.end(t, 5, "x", x, true).errorName(), "COORDINATOR_NOT_AVAILABLE")
@@ -398,7 +398,7 @@ func TestOnlyTheNextCoordinatorKnowsATimedOutWrite(t *testing.T) {
 }
 
 func TestASecondFailoverUndoesADecisionAfterItsMarker(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	x := w.beginTransaction(t, 3, a0)
 	w.log.blocked = true
 	w.c.EndTxn(endRequest(5, "x", x, true), func(*kmsg.EndTxnResponse) {})
@@ -410,7 +410,7 @@ func TestASecondFailoverUndoesADecisionAfterItsMarker(t *testing.T) {
 }
 
 func TestFailedWriteChangesNothing(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	x := w.beginTransaction(t, 3, a0)
 	w.log.writeError = kerr.CoordinatorNotAvailable.Code
 	want(t, "EndTxn", w.end(t, 5, "x", x, true).errorName(), "COORDINATOR_NOT_AVAILABLE")
@@ -421,7 +421,7 @@ func TestFailedWriteChangesNothing(t *testing.T) {
 }
 
 func TestRequestsWaitUntilTheLogIsLoadedAndCommitted(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	w.settings.Repaired = true
 	x := w.beginTransaction(t, 3, a0)
 	w.log.blocked = true
@@ -439,7 +439,7 @@ func TestRequestsWaitUntilTheLogIsLoadedAndCommitted(t *testing.T) {
 }
 
 func TestWaitingRequestsGetNotCoordinatorAfterUnload(t *testing.T) {
-	w := newWorld(t, "")
+	w := newWorld(t)
 	w.log.blocked = true
 	var codes []string
 	w.c.InitProducerID(initRequest("x", noProducer), func(r *kmsg.InitProducerIDResponse) { codes = append(codes, errorName(r.ErrorCode)) })

@@ -12,7 +12,6 @@ import (
 	"trial/faults"
 	"trial/internal/kafka/wire"
 	"trial/internal/mutant"
-	"trial/internal/text/spell"
 	"trial/sim/climate"
 )
 
@@ -49,12 +48,9 @@ func (p *Plan) Validate() error {
 		return fmt.Errorf("the plan has no topic; add a line such as: topic t partitions=3 replicas=3")
 	case len(p.Clients) > MaxClients:
 		return fmt.Errorf("%d clients; at most %d", len(p.Clients), MaxClients)
-	case p.Mutant != "" && !mutant.Known(p.Mutant):
-		return unknownMutant(p.Mutant)
-	case p.Mutant != "" && !mutant.Enabled:
-		return fmt.Errorf("mutant %s: this binary contains no mutants; build it with: go build -tags mutants ./cmd/simrun", p.Mutant)
 	}
 	checks := []func() error{ // each may rely on those before it
+		func() error { return mutant.Check(p.Mutant) },
 		p.validateRelease,
 		p.Start.validate, p.validateNodes, p.validateTopics, p.validateNames, p.validateClients, p.validateAccess,
 		func() error { return climate.Check(&p.Net, &p.Disk) },
@@ -139,14 +135,6 @@ func (c *Client) validate(topics []Topic) error {
 		return fmt.Errorf("topics=%d partitions=%d; write topics=%d partitions=%d, the number of topics and the partitions of the first one", c.Topics, c.Partitions, own, topics[0].Partitions)
 	}
 	return nil
-}
-
-// unknownMutant suggests the mutant whose ID is most similar. Without a similar one it lists all.
-func unknownMutant(id string) error {
-	if best := spell.Closest(strings.ToUpper(id), mutant.All(), 3); best != "" {
-		return fmt.Errorf("unknown mutant %q; did you mean %s?", id, best)
-	}
-	return fmt.Errorf("unknown mutant %q; known are %s", id, strings.Join(mutant.All(), ", "))
 }
 
 func (p *Plan) validateRelease() error {

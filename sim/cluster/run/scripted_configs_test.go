@@ -83,7 +83,6 @@ var sendRows = []fieldRow{
 	{field: "FirstBatchAlone", value: true, with: fields{"BatchSize": 0}},
 	{field: "OnAttempt", shows: `OnAttempt "v0`},
 	{field: "OnSpace", with: fields{"BatchSize": 0, "BufferMemory": 1000}},
-	{field: "Mutant", value: "none", refused: "in the plan"},
 }
 
 var producerRows = []fieldRow{
@@ -125,7 +124,6 @@ var readRows = []fieldRow{
 	{field: "OnPosition"},
 	{field: "OnFetch"},
 	{field: "ReuseFetches", value: true, with: fields{"OnFetch": nil}},
-	{field: "Mutant", value: "none", refused: "in the plan"},
 }
 
 var consumerRows = []fieldRow{

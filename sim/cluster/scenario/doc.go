@@ -1,7 +1,6 @@
 // Package scenario (internal) generates plans from seeds. A scenario is a kind of plan: a workload,
 // cluster settings and a mix of faults. The scenario all draws these independently, from the tables in
-// crossed.go and from the table of broker configs. The package also lists the mutants, each with its scenario
-// and the rules that should detect it.
+// crossed.go and from the table of broker configs.
 //
 // # Invariants
 //

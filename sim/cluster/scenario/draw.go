@@ -13,7 +13,6 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/faults"
-	"trial/internal/mutant"
 	"trial/sim/climate"
 	"trial/sim/cluster/plan"
 )
@@ -113,7 +112,6 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	if sc.calm {
 		fitUnacknowledged(&p)
 	}
-	fitMutant(&p, o.Mutant)
 	drawAdministrators(&p, sc, &o)
 	if o.NoClients {
 		p.Clients = nil
@@ -204,15 +202,6 @@ func refit(p *plan.Plan) {
 	fitCoordinatorWrites(p)
 	if wrongClocks(p) {
 		p.Withdraw(producerExpiration)
-	}
-}
-
-// fitMutant changes the clients for mutants that they would hide. Java's producer has the bugs IDM-08 and IDM-09,
-// and can stall in the same way as with IDM-10. So the effect of these mutants is visible only in careful
-// producers, see client.ProducerConfig.
-func fitMutant(p *plan.Plan, id string) {
-	if id == mutant.IDM08 || id == mutant.IDM09 || id == mutant.IDM10 {
-		producers(p, func(c *plan.Client) { c.Careful, c.Huge = 1, 0 })
 	}
 }
 

@@ -46,6 +46,15 @@ func fixTopicConfigs(p *plan.Plan, topics []plan.Topic) {
 	}
 }
 
+// GenericMode returns the mode of a seed in a seed search: one half of the seeds has mode budget,
+// the other half unbounded.
+func GenericMode(seed uint64) plan.Mode {
+	if seed%2 == 1 {
+		return plan.Budget
+	}
+	return plan.Unbounded
+}
+
 // Override applies the options Mode, For, Set, Acks, Mutant and Engine to an existing plan, as Draw does.
 // It rejects the other options, because they only affect how a plan is generated.
 func Override(p *plan.Plan, o Options) error {
@@ -62,13 +71,10 @@ func Override(p *plan.Plan, o Options) error {
 	return p.Validate()
 }
 
-// override applies Set and Acks, and the setting that a mutant needs.
+// override applies Set and Acks.
 func override(p *plan.Plan, o Options) error {
 	if p.Engine.IsEnsemble() {
 		return overrideEnsemble(p, o)
-	}
-	if q, ok := FindQuarry(o.Mutant); ok && q.Needs != "" {
-		p.Set(q.Needs, "true")
 	}
 	if err := pin(p, o.Set); err != nil {
 		return err

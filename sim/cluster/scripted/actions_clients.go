@@ -33,7 +33,7 @@ func (s *Clients) startLoadedProducer(a *plan.Action) error {
 		return err
 	}
 	change := []func(*client.ProducerConfig){func(c *client.ProducerConfig) {
-		cfg.ClientID, cfg.Mutant, cfg.AllowAutoTopicCreation = c.ClientID, c.Mutant, a.Value(plan.AutoCreate, "true") == "true" // the Java producer always allows it
+		cfg.ClientID, cfg.AllowAutoTopicCreation = c.ClientID, a.Value(plan.AutoCreate, "true") == "true" // the Java producer always allows it
 		*c = cfg
 	}}
 	if cfg.TransactionalID != "" {
@@ -60,7 +60,7 @@ func (s *Clients) startWorker(a *plan.Action) error {
 	}
 	g := &GroupConsumer{work: &cfg.Work}
 	return s.startGroupConsumer(g, name, cfg.Group, []func(*GroupConsumerConfig){func(c *GroupConsumerConfig) {
-		cfg.Consumer.ClientID, cfg.Consumer.Mutant = c.Consumer.ClientID, c.Consumer.Mutant
+		cfg.Consumer.ClientID = c.Consumer.ClientID
 		cfg.Consumer.AllowAutoTopicCreation = c.Consumer.AllowAutoTopicCreation
 		c.Consumer, c.AutoCommit, c.AutoCommitInterval, c.ManualPoll = cfg.Consumer, cfg.AutoCommit, cfg.AutoCommitInterval, true
 	}})

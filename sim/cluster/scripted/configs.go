@@ -35,13 +35,6 @@ func (s *Clients) checkClient(c client.Config) error {
 	return nil
 }
 
-func (s *Clients) checkMutant(id string) error {
-	if id == "" || id == s.w.Plan.Mutant {
-		return nil
-	}
-	return fmt.Errorf("the Mutant %q must be that of the whole run: set Mutant in simtest.Config or in the plan", id)
-}
-
 // compressionLevels are the ranges of Kafka's compression.*.level.
 var compressionLevels = map[string]struct{ min, max int }{"gzip": {1, 9}, "lz4": {1, 17}, "zstd": {-1 << 17, 22}}
 
@@ -67,14 +60,14 @@ func (s *Clients) checkProducer(c client.ProducerConfig) error {
 	case !c.EnableIdempotence && (c.FirstBatchAlone || c.FirstSequence != 0):
 		return errors.New("FirstBatchAlone and FirstSequence need EnableIdempotence")
 	}
-	return cmp.Or(s.checkClient(c.Config), s.checkMutant(c.Mutant), checkCompression(c.Compression, c.CompressionLevel))
+	return cmp.Or(s.checkClient(c.Config), checkCompression(c.Compression, c.CompressionLevel))
 }
 
 func (s *Clients) checkConsumer(c client.ConsumerConfig) error {
 	if !c.CheckCRCs {
 		return errors.New("CheckCRCs must stay true: the checkers rely on consumers to detect corrupt batches")
 	}
-	return cmp.Or(s.checkClient(c.Config), s.checkMutant(c.Mutant))
+	return s.checkClient(c.Config)
 }
 
 func (s *Clients) checkMember(c GroupConsumerConfig) error {

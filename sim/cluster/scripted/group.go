@@ -94,7 +94,6 @@ func (s *Clients) startGroupConsumer(g *GroupConsumer, name string, membership c
 	g.inService, g.joinsInPoll = s.starter != nil, s.starter != nil
 	c := &g.cfg
 	c.Consumer.ClientID, c.Consumer.AllowAutoTopicCreation, c.Consumer.AutoOffsetReset = name, false, client.ResetLatest
-	c.Consumer.Mutant = s.w.Plan.Mutant
 	for _, f := range change {
 		f(c)
 	}

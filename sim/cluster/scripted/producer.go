@@ -82,7 +82,7 @@ func (s *Clients) Producer(name string, change ...func(*client.ProducerConfig)) 
 
 func (s *Clients) startProducer(p *Producer, name string, role workload.Role, newProgram func() program, change []func(*client.ProducerConfig)) error {
 	p.cfg = client.DefaultProducerConfig(s.w.Workload.Bootstrap...)
-	p.cfg.ClientID, p.cfg.AllowAutoTopicCreation, p.cfg.Mutant = name, false, s.w.Plan.Mutant
+	p.cfg.ClientID, p.cfg.AllowAutoTopicCreation = name, false
 	for _, f := range change {
 		f(&p.cfg)
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/mutant"
 	"trial/internal/text/escape"
 	"trial/sim/detruntime"
 )
@@ -18,6 +19,9 @@ func Command(variables, test string) string {
 	command := "go test"
 	if variables != "" {
 		command = variables + " " + command
+	}
+	if mutant.Overlay != "" {
+		command += " -overlay " + escape.ShellWord(mutant.Overlay)
 	}
 	return command + Tags() + " -run " + escape.ShellWord(Exactly(test)) + " " + testedPackage()
 }

@@ -6,6 +6,7 @@ import (
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/tools/mutants/catalog"
 )
 
 // defaultSeeds is the number of seeds of simrun run.
@@ -23,7 +24,7 @@ func BenchmarkDefaultRun(b *testing.B) {
 }
 
 // firstFailure returns the first default seed that fails only with the mutant, or 0.
-func firstFailure(b *testing.B, q *scenario.Quarry) uint64 {
+func firstFailure(b *testing.B, q *catalog.Mutant) uint64 {
 	for seed := uint64(1); seed <= defaultSeeds; seed++ {
 		p := draw(b, seed, scenario.Options{Scenario: plan.Core, Mutant: q.ID})
 		r := run.Run(p, run.RunOptions{})

@@ -1,8 +1,8 @@
 // Package mutants measures how often and by which rules Trial finds the mutants. The rates take hours. A benchmark reports its
 // totals only after it has measured all mutants:
 //
-//	go test -C tests -tags mutants -timeout 0 -bench Rates ./benchmarks/mutants
-//	go test -C tests -tags mutants -bench Rates/REP-01 ./benchmarks/mutants
+//	go test -C tests -overlay "$(go run ./tools/mutants)" -timeout 0 -bench Rates ./benchmarks/mutants
+//	go test -C tests -overlay "$(go run ./tools/mutants)" -bench Rates/REP-01 ./benchmarks/mutants
 package mutants
 
 import (
@@ -17,20 +17,26 @@ import (
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 	"trial/tests/internal/mutanthunt"
+	"trial/tools/mutants/catalog"
 )
+
+var all, allErr = catalog.All()
 
 func init() { lessgc.Set() }
 
 func command(b *testing.B) string {
-	return "go test -C tests -tags mutants -timeout 0 -bench " + strings.TrimPrefix(b.Name(), "Benchmark") + " ./benchmarks/mutants"
+	return `go test -C tests -overlay "$(go run ./tools/mutants)" -timeout 0 -bench ` + strings.TrimPrefix(b.Name(), "Benchmark") + " ./benchmarks/mutants"
 }
 
 // each measures each mutant in a benchmark of its own. whole reports that all have run, and that none has failed.
-func each[T any](b *testing.B, measure func(*testing.B, *scenario.Quarry) T) (results []T, whole bool) {
-	if !mutant.Enabled {
+func each[T any](b *testing.B, measure func(*testing.B, *catalog.Mutant) T) (results []T, whole bool) {
+	if allErr != nil {
+		b.Fatal(allErr)
+	}
+	if mutant.Overlay == "" {
 		b.Fatal("this benchmark needs the mutants: " + command(b))
 	}
-	for _, q := range scenario.Quarries {
+	for _, q := range all {
 		var once sync.Once // a measurement counts seeds and not time, so a repetition has the same result
 		b.Run(q.ID, func(b *testing.B) {
 			once.Do(func() {
@@ -41,7 +47,7 @@ func each[T any](b *testing.B, measure func(*testing.B, *scenario.Quarry) T) (re
 			b.ReportMetric(0, "ns/op")
 		})
 	}
-	return results, len(results) == len(scenario.Quarries) && !b.Failed()
+	return results, len(results) == len(all) && !b.Failed()
 }
 
 // share returns a text such as "3 of 5".
@@ -57,8 +63,8 @@ func draw(b *testing.B, seed uint64, o scenario.Options) plan.Plan {
 	return p
 }
 
-func hunt(b *testing.B, q *scenario.Quarry, first uint64, limit int, o mutanthunt.HuntOptions) mutanthunt.Hunted {
-	h, err := mutanthunt.Hunt(q.ID, first, limit, o)
+func hunt(b *testing.B, q *catalog.Mutant, first uint64, limit int, o mutanthunt.HuntOptions) mutanthunt.Hunted {
+	h, err := mutanthunt.Hunt(q, first, limit, o)
 	if err != nil {
 		b.Fatal(err)
 	}

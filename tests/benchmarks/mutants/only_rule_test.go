@@ -10,8 +10,8 @@ import (
 	"trial/clock"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/cluster/scenario"
 	"trial/tests/internal/mutanthunt"
+	"trial/tools/mutants/catalog"
 )
 
 // BenchmarkOnlyOneRule runs a seed that finds each mutant to its end. It lists for each rule the mutants that violate no other one.
@@ -23,7 +23,7 @@ func BenchmarkOnlyOneRule(b *testing.B) {
 	alone := map[string][]string{}
 	for i, rules := range violated {
 		if len(rules) == 1 {
-			alone[rules[0]] = append(alone[rules[0]], scenario.Quarries[i].ID)
+			alone[rules[0]] = append(alone[rules[0]], all[i].ID)
 		}
 	}
 	for _, rule := range slices.SortedFunc(maps.Keys(alone), checks.CompareRules) {
@@ -32,9 +32,9 @@ func BenchmarkOnlyOneRule(b *testing.B) {
 }
 
 // violatedToEnd returns all rules that the first detecting seed violates, or none if no seed finds the mutant.
-func violatedToEnd(b *testing.B, q *scenario.Quarry) []string {
+func violatedToEnd(b *testing.B, q *catalog.Mutant) []string {
 	for seed := uint64(1); seed <= mutanthunt.Within; seed++ {
-		p := draw(b, seed, q.Options(seed))
+		p := draw(b, seed, mutanthunt.Options(q, seed))
 		with := runToEnd(p)
 		if !slices.ContainsFunc(with.Rules(), q.Counts) {
 			continue

@@ -10,10 +10,10 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/scenario"
 	"trial/sim/cluster/shrink"
 	"trial/tests/internal/mutanthunt"
 	"trial/tools/evidence"
+	"trial/tools/mutants/catalog"
 )
 
 const ratesFile = "testdata/mutants.csv"
@@ -30,7 +30,7 @@ type rate struct {
 	trials     int // seeds that pass without the mutant
 	found      int // trials in which the first violated rule is one that the mutant's spec expects
 	reached    int // trials in which the changed code ran
-	infected   int // trials in which it made a difference; not each mutant counts this
+	infected   int // trials in which it changed the trace
 	firstRules []string
 
 	blackTrials, blackFound          int // with the rules for client histories alone
@@ -42,7 +42,7 @@ func (r rate) shrinksWell() bool { return r.shrunkFaults <= 5 && r.shrinkRuns <=
 // BenchmarkRates fails for a mutant that is found less than half as often as ratesFile says. Remove its row to accept that.
 func BenchmarkRates(b *testing.B) {
 	recorded, clean := readRates(b), mutanthunt.CleanSeeds{}
-	rates, whole := each(b, func(b *testing.B, q *scenario.Quarry) rate {
+	rates, whole := each(b, func(b *testing.B, q *catalog.Mutant) rate {
 		r := measureRate(b, q, clean)
 		want := recorded[q.ID] * float64(r.trials)
 		if want > 0 && r.found == 0 || want >= 20 && float64(r.found) < want/2 {
@@ -62,7 +62,7 @@ func BenchmarkRates(b *testing.B) {
 	}
 }
 
-func measureRate(b *testing.B, q *scenario.Quarry, clean mutanthunt.CleanSeeds) rate {
+func measureRate(b *testing.B, q *catalog.Mutant, clean mutanthunt.CleanSeeds) rate {
 	var h mutanthunt.Hunted
 	for len(h.Trials) < mutanthunt.Within && len(h.Found()) < enoughFound {
 		more := hunt(b, q, 1+uint64(len(h.Trials)), batchSeeds, mutanthunt.HuntOptions{All: true, Clean: clean})
@@ -71,8 +71,8 @@ func measureRate(b *testing.B, q *scenario.Quarry, clean mutanthunt.CleanSeeds) 
 	r := rate{
 		trials:   h.Judged(),
 		found:    len(h.Found()),
-		reached:  xslices.Count(h.Trials, func(x mutanthunt.Trial) bool { return !x.Dirty && x.Reached > 0 }),
-		infected: xslices.Count(h.Trials, func(x mutanthunt.Trial) bool { return !x.Dirty && x.Infected > 0 }),
+		reached:  xslices.Count(h.Trials, func(x mutanthunt.Trial) bool { return !x.Dirty && x.Reached }),
+		infected: xslices.Count(h.Trials, func(x mutanthunt.Trial) bool { return !x.Dirty && x.Infected }),
 	}
 	if r.found == 0 {
 		return r
@@ -87,7 +87,7 @@ func measureRate(b *testing.B, q *scenario.Quarry, clean mutanthunt.CleanSeeds) 
 	r.blackFound = xslices.Count(black.Trials, func(x mutanthunt.Trial) bool { return !x.Dirty && x.ByClients() != "" })
 
 	seed := h.Found()[0].Seed
-	p := draw(b, seed, q.Options(seed))
+	p := draw(b, seed, mutanthunt.Options(q, seed))
 	shrunk, _, runs := shrink.Plan(p, shrink.Options{Budget: shrink.DefaultBudget})
 	r.faults, r.shrunkFaults, r.shrinkRuns = len(p.Faults), len(shrunk.Faults), runs
 	return r
@@ -115,18 +115,14 @@ func readRates(b *testing.B) map[string]float64 {
 	return byID
 }
 
-// writeRates writes ratesFile. The rates are in the order of the specs.
+// writeRates writes ratesFile. The rates are in the order of the ids.
 func writeRates(b *testing.B, rates []rate) {
 	var table evidence.Table
 	table.Add("mutant", "bug", "scenario", "trials", "found", "reached", "infected", "first rules",
 		"black-box trials", "black-box found", "faults", "shrunk faults", "shrink runs")
 	for i, r := range rates {
-		q := scenario.Quarries[i]
-		infected := ""
-		if r.infected >= r.found {
-			infected = fmt.Sprint(r.infected)
-		}
-		table.Add(q.ID, q.What, cmp.Or(q.Scenario, plan.Mixed), r.trials, r.found, r.reached, infected, strings.Join(r.firstRules, ", "),
+		q := all[i]
+		table.Add(q.ID, q.What, cmp.Or(q.Scenario, plan.Mixed), r.trials, r.found, r.reached, r.infected, strings.Join(r.firstRules, ", "),
 			r.blackTrials, r.blackFound, r.faults, r.shrunkFaults, r.shrinkRuns)
 	}
 	var text strings.Builder

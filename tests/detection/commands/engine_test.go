@@ -1,28 +1,30 @@
 package commands
 
 import (
+	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/mutant"
 	"trial/sim/testkit/pagetest"
 	"trial/sim/testkit/trytest"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/simruntest"
 	"trial/tests/internal/suite"
+	"trial/tools/mutants/catalog"
 )
 
 // The description says nothing of the design of the broker, so only what clients see can show a mutant.
 func TestAnUnknownBrokerFailsOnlyWithMutants(t *testing.T) {
 	detect.Resume(t)
 	t.Parallel()
-	f := simruntest.WithEngines(t, suite.Build(t, "cmd/simrun", "mutants"))
+	f := simruntest.WithEngines(t, simrunWithMutants(t))
 	f.Expect("run --engine polled.yaml --rounds 2 --seeds 1", cli.ExitPass, "1 pass", `[1-9]\d* faults injected`)
 	for seed, rules := range map[string]map[string]string{
-		"1": {mutant.TXN08: "T2", mutant.TXN09: "T2", mutant.TXN12: "G5", mutant.TXN07: "T2"},
-		"2": {mutant.IDM01: "L[24]"}, // an idempotent producer must repeat a batch that the broker has stored
+		"1": {"TXN-08": "T2", "TXN-09": "T2", "TXN-12": "G5", "TXN-07": "T2"},
+		"2": {"IDM-01": "L[24]"}, // an idempotent producer must repeat a batch that the broker has stored
 	} {
 		line := "replay " + seed + " --scenario core --rounds 2 --engine "
 		f.Expect(line+"single.yaml", cli.ExitPass)
@@ -31,6 +33,20 @@ func TestAnUnknownBrokerFailsOnlyWithMutants(t *testing.T) {
 			f.Expect(line+f.Write(id+".yaml", text), cli.ExitFail, "rule "+rule)
 		}
 	}
+}
+
+// simrunWithMutants builds a simrun whose brokers have the mutant that SIM_MUTANT names.
+func simrunWithMutants(t *testing.T) string {
+	overlay, err := catalog.Overlay()
+	if err != nil {
+		t.Fatal(err)
+	}
+	program := filepath.Join(t.TempDir(), "simrun")
+	out, err := exec.Command("go", "build", "-C", suite.Path(), "-buildvcs=false", "-overlay", overlay, "-o", program, "./cmd/simrun").CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	return program
 }
 
 // The run waits for a deadline.

@@ -1,4 +1,4 @@
-// Package mutants shows that Trial finds the bugs that the tag mutants plants: in unit tests, with stored plans, and by a search
+// Package mutants shows that Trial finds the bugs that tools/mutants plants: in unit tests, with stored plans, and by a search
 // of seeds. tests/benchmarks/mutants measures how often.
 //
 // A search uses a general scenario's faults, and none written for the mutant. Every search starts with the same seeds.
@@ -9,8 +9,7 @@
 package mutants
 
 import (
-	"fmt"
-	"os"
+	"log"
 	"testing"
 
 	"trial/internal/data/xslices"
@@ -18,13 +17,18 @@ import (
 	"trial/internal/mutant"
 	"trial/sim/cluster/run"
 	"trial/tests/internal/detect"
+	"trial/tools/mutants/catalog"
 	"trial/tools/storedplans"
 )
 
+var all, allErr = catalog.All()
+
 func TestMain(m *testing.M) {
-	if !mutant.Enabled {
-		fmt.Fprintln(os.Stderr, "these tests need the mutants: run .ci/full mutants, or go test -C tests -tags mutants -timeout 1h ./detection/mutants")
-		os.Exit(1)
+	if allErr != nil {
+		log.Fatal(allErr)
+	}
+	if mutant.Overlay == "" {
+		log.Fatal(`these tests need the mutants: run .ci/full mutants, or go test -C tests -overlay "$(go run ./tools/mutants)" -timeout 1h ./detection/mutants`)
 	}
 	lessgc.Set()
 	m.Run()

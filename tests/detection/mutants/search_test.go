@@ -9,13 +9,13 @@ import (
 	"testing"
 
 	"trial/internal/data/xslices"
-	"trial/internal/mutant"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/mutanthunt"
 	"trial/tools/evidence"
+	"trial/tools/mutants/catalog"
 )
 
 // Each search begins with the same seeds, so their count of detections compares between releases. The seeds of searchesFile were
@@ -34,9 +34,9 @@ type seedRange struct {
 
 func TestPlantedBugsAreFound(t *testing.T) {
 	further := furtherSeeds(t)
-	ids := xslices.Map(scenario.Quarries, func(q scenario.Quarry) string { return q.ID })
+	ids := xslices.Map(all, func(q catalog.Mutant) string { return q.ID })
 	found, whole := detect.Rows(t, ids, func(t *testing.T, i int) uint64 {
-		q := &scenario.Quarries[i]
+		q := &all[i]
 		seed := search(t, q, further[q.ID])
 		if seed != 0 && slices.Equal(q.Rules, []string{"V17"}) {
 			showsOnlyWhileAMinorityIsDown(t, q, seed)
@@ -50,15 +50,19 @@ func TestPlantedBugsAreFound(t *testing.T) {
 
 // sample has mutants of each area and each kind of checker. The first seeds find them, so .ci/run can afford the search.
 var sample = []string{
-	mutant.LOG01, mutant.LOG10, mutant.REP01, mutant.REP09, mutant.REP21, mutant.CTL01, mutant.CTL09, mutant.IDM01, mutant.TXN03,
-	mutant.TXN07, mutant.GRP01, mutant.GRP04, mutant.OFF02, mutant.OFF05, mutant.SHR01, mutant.SynV16, mutant.EXT11, mutant.BLD33,
+	"LOG-01", "LOG-10", "REP-01", "REP-09", "REP-21", "CTL-01", "CTL-09", "IDM-01", "TXN-03",
+	"TXN-07", "GRP-01", "GRP-04", "OFF-02", "OFF-05", "SHR-01", "SYN-V16", "EXT-11", "BLD-33",
 }
 
 func TestTheCommonSeedsFindASample(t *testing.T) {
 	for _, id := range sample {
 		t.Run(id, func(t *testing.T) {
 			t.Parallel()
-			if q, _ := scenario.FindQuarry(id); hunt(t, q, seedRange{firstSeed, commonSeeds}) == 0 {
+			q, err := catalog.Find(id)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if hunt(t, q, seedRange{firstSeed, commonSeeds}) == 0 {
 				t.Errorf("not found in %d seeds; have the faults or a checker become weaker?", commonSeeds)
 			}
 		})
@@ -66,7 +70,7 @@ func TestTheCommonSeedsFindASample(t *testing.T) {
 }
 
 // search returns a seed that finds the mutant, or 0 for one that is recorded as missed.
-func search(t *testing.T, q *scenario.Quarry, further seedRange) uint64 {
+func search(t *testing.T, q *catalog.Mutant, further seedRange) uint64 {
 	seed := hunt(t, q, seedRange{firstSeed, commonSeeds})
 	if further.limit == 0 && seed != 0 {
 		t.Errorf("seed %d finds it now; remove its line from %s", seed, searchesFile)
@@ -85,8 +89,8 @@ func search(t *testing.T, q *scenario.Quarry, further seedRange) uint64 {
 }
 
 // hunt returns the first seed of a range that finds the mutant, or 0.
-func hunt(t *testing.T, q *scenario.Quarry, r seedRange) uint64 {
-	h, err := mutanthunt.Hunt(q.ID, r.first, r.limit, mutanthunt.HuntOptions{})
+func hunt(t *testing.T, q *catalog.Mutant, r seedRange) uint64 {
+	h, err := mutanthunt.Hunt(q, r.first, r.limit, mutanthunt.HuntOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -106,8 +110,8 @@ func hunt(t *testing.T, q *scenario.Quarry, r seedRange) uint64 {
 }
 
 // showsOnlyWhileAMinorityIsDown requires that a seed which finds the mutant passes without that phase.
-func showsOnlyWhileAMinorityIsDown(t *testing.T, q *scenario.Quarry, seed uint64) {
-	p, err := scenario.Draw(seed, q.Options(seed))
+func showsOnlyWhileAMinorityIsDown(t *testing.T, q *catalog.Mutant, seed uint64) {
+	p, err := scenario.Draw(seed, mutanthunt.Options(q, seed))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -125,7 +129,7 @@ func furtherSeeds(t *testing.T) map[string]seedRange {
 		t.Fatal(err)
 	}
 	byID := map[string]seedRange{}
-	for _, q := range scenario.Quarries {
+	for _, q := range all {
 		byID[q.ID] = seedRange{firstSeed + commonSeeds, mutanthunt.Within}
 	}
 	for line := range strings.Lines(string(text)) {
@@ -144,7 +148,7 @@ func furtherSeeds(t *testing.T) map[string]seedRange {
 	return byID
 }
 
-// summary returns the table for the results of search, which are in the order of the specs.
+// summary returns the table for the results of search, which are in the order of the ids.
 func summary(found []*uint64) evidence.Table {
 	below := func(end uint64) string {
 		n := xslices.Count(found, func(seed *uint64) bool { return *seed != 0 && *seed < end })
@@ -155,7 +159,7 @@ func summary(found []*uint64) evidence.Table {
 	table.Add("found at all", below(math.MaxUint64))
 	table.Add(fmt.Sprintf("found within %d seeds", commonSeeds), below(firstSeed+commonSeeds))
 	var missed []string
-	for i, q := range scenario.Quarries {
+	for i, q := range all {
 		if *found[i] == 0 {
 			missed = append(missed, q.ID)
 		}

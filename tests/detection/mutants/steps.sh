@@ -1,3 +1,3 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034
-tags=mutants
+overlay=$(go run ./tools/mutants) || step false

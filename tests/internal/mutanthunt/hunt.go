@@ -4,17 +4,17 @@ package mutanthunt
 
 import (
 	"cmp"
-	"fmt"
+	"crypto/sha256"
 	"slices"
 	"strings"
 
 	"trial/checks"
 	"trial/clock"
 	"trial/internal/data/xslices"
-	"trial/internal/mutant"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/tools/mutants/catalog"
 )
 
 // Within is the largest number of seeds that a seed search may need to detect a mutant.
@@ -32,12 +32,16 @@ type HuntOptions struct {
 	Each func(*Trial)
 }
 
-// CleanSeeds contains the verdicts of runs without a mutant, by plan.
-type CleanSeeds map[cleanKey]run.Verdict
+// CleanSeeds contains the results of runs without a mutant, by plan.
+type CleanSeeds map[cleanKey]cleanRun
+
+type cleanRun struct {
+	verdict run.Verdict
+	hash    uint64
+}
 
 type cleanKey struct {
-	seed     uint64
-	scenario string
+	plan     [sha256.Size]byte
 	blackBox bool
 }
 
@@ -49,10 +53,11 @@ type Trial struct {
 	First   string   // rule that was violated first, or the verdict
 	Rules   []string // all violated rules
 
-	// These counters show why a mutant was not detected. The faults are too weak if its code was
+	// These show why a mutant was not detected. The faults are too weak if its code was
 	// never reached. The workload is too weak if the code was reached without a difference. The
 	// checkers are too weak if there was a difference without a violation.
-	Reached, Infected int64
+	Reached  bool
+	Infected bool // the trace differs from that without the mutant; set only with All and all checkers
 
 	// Found: one of the expected rules was violated first, and the seed passes without the mutant.
 	Found bool
@@ -66,18 +71,16 @@ type Trial struct {
 }
 
 // Hunted is the result of a seed search.
-type Hunted struct {
-	scenario.Quarry
-	Trials []Trial
+type Hunted struct{ Trials []Trial }
+
+// Options returns the plan options for a seed of the search for a mutant.
+func Options(m *catalog.Mutant, seed uint64) scenario.Options {
+	return scenario.Options{Scenario: m.Scenario, Mode: scenario.GenericMode(seed), Mutant: m.ID}
 }
 
 // Hunt runs seeds with a mutant until it is detected, or to the last seed.
-func Hunt(id string, first uint64, seeds int, o HuntOptions) (Hunted, error) {
-	q, ok := scenario.FindQuarry(id)
-	if !ok {
-		return Hunted{}, fmt.Errorf("unknown mutant %q; known are %v", id, mutant.All())
-	}
-	h := Hunted{Quarry: *q}
+func Hunt(q *catalog.Mutant, first uint64, seeds int, o HuntOptions) (Hunted, error) {
+	var h Hunted
 	if o.Clean == nil {
 		o.Clean = CleanSeeds{}
 	}
@@ -97,21 +100,24 @@ func Hunt(id string, first uint64, seeds int, o HuntOptions) (Hunted, error) {
 	return h, nil
 }
 
-func try(q *scenario.Quarry, seed uint64, o *HuntOptions) (Trial, error) {
-	p, err := scenario.Draw(seed, q.Options(seed))
+func try(q *catalog.Mutant, seed uint64, o *HuntOptions) (Trial, error) {
+	p, err := scenario.Draw(seed, Options(q, seed))
 	if err != nil {
 		return Trial{}, err
 	}
 	r := run.Run(p, run.RunOptions{BlackBox: o.BlackBox})
 	t := Trial{
 		Seed: seed, Mode: p.Mode, Verdict: r.Verdict, First: r.First(), Rules: r.Rules(),
-		Reached: r.Probe("mutant.reached"), Infected: r.Probe("mutant.infected"), Events: r.Events, Virtual: r.Virtual,
+		Reached: r.Probe("mutant.reached") > 0, Events: r.Events, Virtual: r.Virtual,
+	}
+	if o.All && !o.BlackBox {
+		t.Infected = r.Hash != o.Clean.run(p, false).hash
 	}
 	if r.Verdict == run.Pass {
 		return t, nil
 	}
 	switch {
-	case o.Clean.verdict(p, o.BlackBox) != run.Pass:
+	case o.Clean.run(p, o.BlackBox).verdict != run.Pass:
 		t.Dirty = true
 	case r.Verdict == run.Failed && q.Counts(t.First):
 		t.Found = true
@@ -121,13 +127,14 @@ func try(q *scenario.Quarry, seed uint64, o *HuntOptions) (Trial, error) {
 	return t, nil
 }
 
-// verdict returns the verdict of the plan without the mutant.
-func (c CleanSeeds) verdict(p plan.Plan, blackBox bool) run.Verdict {
-	k := cleanKey{p.Seed, p.Scenario, blackBox}
+// run returns the result of the plan without the mutant.
+func (c CleanSeeds) run(p plan.Plan, blackBox bool) cleanRun {
+	p.Mutant = ""
+	k := cleanKey{sha256.Sum256([]byte(p.String())), blackBox}
 	v, known := c[k]
 	if !known {
-		p.Mutant = ""
-		v = run.Run(p, run.RunOptions{BlackBox: blackBox}).Verdict
+		r := run.Run(p, run.RunOptions{BlackBox: blackBox})
+		v = cleanRun{r.Verdict, r.Hash}
 		c[k] = v
 	}
 	return v

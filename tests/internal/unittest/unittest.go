@@ -18,12 +18,15 @@ import (
 	"trial/tests/internal/suite"
 )
 
-// Package is a package of the root module, with the build tags for its tests.
-type Package struct{ path, tags, binary string }
+// Package is a package of the root module, with flags of the go command for its tests.
+type Package struct {
+	path, binary string
+	flags        []string
+}
 
 // Of returns a package such as "./faults". Its runs share one binary until t ends, so they must not overlap.
-func Of(t testing.TB, path string, tags ...string) Package {
-	return Package{path, strings.Join(tags, ","), filepath.Join(t.TempDir(), filepath.Base(path)+".test")}
+func Of(t testing.TB, path string, flags ...string) Package {
+	return Package{path, filepath.Join(t.TempDir(), filepath.Base(path)+".test"), flags}
 }
 
 // Name returns the name of a package's subtest. It has no slash, because -run divides names there.
@@ -33,14 +36,15 @@ func Name(path string) string { return strings.ReplaceAll(strings.TrimPrefix(pat
 func (p Package) Run(t testing.TB, names []string, variables ...string) {
 	t.Helper()
 	pattern := "^(" + strings.Join(names, "|") + ")$"
-	cmd := exec.Command("go", "test", "-C", p.path, "-json", "-count=1", "-parallel=1", "-timeout=1h", "-tags="+p.tags, "-o", p.binary, "-run", pattern)
+	cmd := exec.Command("go", "test", "-C", p.path, "-json", "-count=1", "-parallel=1", "-timeout=1h", "-o", p.binary, "-run", pattern)
+	cmd.Args = append(cmd.Args, p.flags...)
 	cmd.Dir = suite.Path()
 	cmd.Env = append(cmd.Environ(), variables...)
 	status, events, stderr := suite.Run(t, cmd)
 	missing, output := notPassed(names, events)
 	if status != 0 || len(missing) > 0 {
-		t.Errorf("exit status %d; failed, skipped or missing: %v\n%s%s\nrepeat: %s go test -C %s -tags=%s -run '%s'",
-			status, missing, output, stderr, strings.Join(variables, " "), p.path, p.tags, pattern)
+		t.Errorf("exit status %d; failed, skipped or missing: %v\n%s%s\nrepeat: %s go test -C %s %s -run '%s'",
+			status, missing, output, stderr, strings.Join(variables, " "), p.path, strings.Join(p.flags, " "), pattern)
 	}
 }
 

@@ -36,7 +36,7 @@ const caughtUpAge = 3600 * 1000
 // for the message.
 func (m *Member) checkVoterChange(verb string) (code int16, why string) {
 	switch {
-	case m.leading.voterRequest != nil && !m.bugBLD07():
+	case m.leading.voterRequest != nil:
 		return kerr.RequestTimedOut.Code, "Request timed out waiting for leader to handle previous voter change request"
 	case m.hw <= m.leading.start:
 		// A voter change of an earlier leader could still become committed. Its majority might
@@ -44,7 +44,7 @@ func (m *Member) checkVoterChange(verb string) (code int16, why string) {
 		return kerr.RequestTimedOut.Code, "Request timed out waiting for leader to establish HWM and fence previous voter changes"
 	case m.level() == 0:
 		return kerr.UnsupportedVersion.Code, "Cluster doesn't support " + verb + " voter because the " + FeatureName + " feature is 0"
-	case !m.votersCommitted() && !m.bugBLD07():
+	case !m.votersCommitted():
 		return kerr.RequestTimedOut.Code, fmt.Sprintf("Request timed out waiting for voters to commit the latest voter change at %d with HWM %d", m.leading.lastVotersOffset, m.hw)
 	}
 	return 0, ""

@@ -46,8 +46,6 @@ type Config struct {
 
 	RetentionBytes int64 // metadata.max.retention.bytes, 100 MiB; negative: no limit
 	RetentionMs    int64 // metadata.max.retention.ms, 7 days; negative: no limit
-
-	Mutant string
 }
 
 func (c Config) normal() Config {

@@ -36,7 +36,7 @@ func count(v []bool) (n int) {
 // becomeProspective asks for pre-votes in the current epoch (KIP-996). An election starts only if a
 // majority would grant it, so a voter that returns does not depose a working leader.
 func (m *Member) becomeProspective() {
-	if m.voters().only(m.me.ReplicaKey) || m.bugCTL06() {
+	if m.voters().only(m.me.ReplicaKey) {
 		m.becomeCandidate()
 		return
 	}
@@ -234,7 +234,7 @@ func (m *Member) onVoteRequest(c Responder, req *kmsg.VoteRequest) {
 	case p.CandidateEpoch > m.epoch:
 		m.becomeUnattached(p.CandidateEpoch, -1, noReplica)
 	}
-	if to := (ReplicaKey{req.VoterID, p.VoterDirectoryID}); req.Version >= 1 && to.ID >= 0 && !to.matches(m.me.ReplicaKey) && !m.bugCTL12(to, m.me.ReplicaKey) {
+	if to := (ReplicaKey{req.VoterID, p.VoterDirectoryID}); req.Version >= 1 && to.ID >= 0 && !to.matches(m.me.ReplicaKey) {
 		m.h.Probe("quorum.vote.replaced-disk")
 		m.sendVoteResponse(c, req, false, xkerr.InvalidVoterKey.Code) // the request is for a replica on a disk that was replaced
 		return
@@ -260,10 +260,6 @@ func (m *Member) onVoteRequest(c Responder, req *kmsg.VoteRequest) {
 
 // respondWhenVoteIsDurable sends the response to a granted vote once the vote is durable.
 func (m *Member) respondWhenVoteIsDurable(c Responder, req *kmsg.VoteRequest) {
-	if !m.store.isDurable() && m.bugCTL04Vote() {
-		m.sendVoteResponse(c, req, true, 0)
-		return
-	}
 	m.pendingVotes = append(m.pendingVotes, pendingVote{c, req, m.epoch, m.vote})
 	m.sendVoteResponses()
 }

@@ -101,7 +101,7 @@ func replicaOf(req *kmsg.FetchRequest) int32 {
 // consumer, which has no replica id.
 func (m *Member) replicaStateOf(k ReplicaKey) *replicaState {
 	for _, v := range m.leading.voters {
-		if v.matches(k) || m.bugCTL12(v.ReplicaKey, k) {
+		if v.matches(k) {
 			m.updateCheckQuorum(v)
 			return v
 		}

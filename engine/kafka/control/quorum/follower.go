@@ -56,9 +56,7 @@ func (m *Member) continueFetching() {
 	}
 	if m.log.Synced() < m.log.End() {
 		m.sync()
-		if !m.bugCTL01Settle() {
-			return
-		}
+		return
 	}
 	if m.role == Follower {
 		m.raiseHW(m.following.leaderHW, 0)
@@ -69,7 +67,7 @@ func (m *Member) continueFetching() {
 // fetch requests the records after the end of the log from the leader. An observer that does
 // not know the leader sends the request to any voter.
 func (m *Member) fetch() {
-	if m.following.inFlight || m.following.leaderResigned || !m.store.isDurable() && !m.store.bugCTL04() || m.following.retry.Armed() {
+	if m.following.inFlight || m.following.leaderResigned || !m.store.isDurable() || m.following.retry.Armed() {
 		return
 	}
 	target := ""
@@ -136,7 +134,7 @@ func (m *Member) fetchRequest() *kmsg.FetchRequest {
 	req.SessionEpoch = -1
 	p := kmsg.NewFetchRequestTopicPartition()
 	p.CurrentLeaderEpoch, p.PartitionMaxBytes, p.ReplicaDirectoryID = m.epoch, maxFetchBytes, m.me.Dir
-	p.FetchOffset, p.LastFetchedEpoch, p.HighWatermark = m.bugCTL01Fetch(m.log.Synced()), m.lastEpoch(), m.hw
+	p.FetchOffset, p.LastFetchedEpoch, p.HighWatermark = m.log.Synced(), m.lastEpoch(), m.hw
 	topics[0].Partitions[0] = p
 	return req
 }
@@ -217,9 +215,7 @@ func (m *Member) appended(a *plog.Append) {
 		m.emitAppended(a)
 	}
 	m.applyControlRecords(a.Data)
-	m.bugCTL09()
 	if m.role == Leader {
-		m.bugCTL01Lead()
 		m.sync()
 		m.completeFetches()
 		return
@@ -257,7 +253,7 @@ func (m *Member) truncate(e int32, end int64) {
 	default:
 		to = ownEnd
 	}
-	to = m.bugBLD29(min(to, m.log.Next()), end)
+	to = min(to, m.log.Next())
 	if m.h.Observed() {
 		m.h.Emit(view.QuorumTruncated{To: to, HW: m.hw})
 	}

@@ -189,14 +189,13 @@ func (m *Member) updateHW() {
 	ends := make([]int64, 0, len(m.leading.voters))
 	for _, v := range m.leading.voters {
 		if v.matches(m.me.ReplicaKey) { // with a new disk, a leader is not the voter that has its id
-			v.end = m.bugCTL01(m.log.Synced())
+			v.end = m.log.Synced()
 		}
 		ends = append(ends, v.end)
 	}
 	slices.Sort(ends)
 	slices.Reverse(ends)
-	minority := m.bugSynW14(len(ends), len(ends)/2) // how many voters may lack a committed record
-	if hw := ends[minority]; (hw > m.leading.start || m.bugCTL03(hw)) && hw > m.hw {
+	if hw := ends[len(ends)/2]; hw > m.leading.start && hw > m.hw {
 		m.raiseHW(hw, m.leading.start)
 		m.measureCommits()
 		m.completeFetches()
@@ -206,7 +205,7 @@ func (m *Member) updateHW() {
 
 // armCheckQuorum starts the timeout within which a majority must fetch.
 func (m *Member) armCheckQuorum() {
-	if !m.bugCTL05() && m.needsOtherVoters() {
+	if m.needsOtherVoters() {
 		m.h.SetTimer(&m.leading.checkQuorumTimer, m.h.Now().Add(m.cfg.FetchTimeout*3/2))
 	}
 }
@@ -225,9 +224,7 @@ func (m *Member) updateCheckQuorum(v *replicaState) {
 		for _, v := range m.leading.voters {
 			v.fetchedSinceCheck = false
 		}
-		if !m.bugSynV10() {
-			m.armCheckQuorum()
-		}
+		m.armCheckQuorum()
 	}
 }
 

@@ -118,8 +118,7 @@ func New(h engine.Host, cfg Config, log *plog.Log) *Member {
 	m.following.updateTimer.Class, m.following.updateTimer.Fire = timers.VoterChange, m.onVoterUpdateTimer
 	m.cleaning.Class, m.cleaning.Fire = timers.MetadataCleaning, m.clean
 	m.store = store{h: h, vol: cfg.Volume, dir: cfg.Dir, self: m.me.ReplicaKey, fatal: m.fatal, onDurable: m.onDurable, applied: func() int64 { return min(m.hw, m.log.Synced()) },
-		quorum: func() (voterSet, int16) { return m.voters(), m.level() },
-		mutant: cfg.Mutant}
+		quorum: func() (voterSet, int16) { return m.voters(), m.level() }}
 	return m
 }
 
@@ -238,9 +237,6 @@ func (m *Member) onLoaded(e election, found bool) {
 	m.epoch, m.vote = e.Epoch, e.Vote
 	at := m.addrOf(e.Leader)
 	switch {
-	case e.Leader == self.ID && m.bugCTL02():
-		m.transition(Leader, e.Epoch, self.ID, e.Vote)
-		m.becomeLeader()
 	case set.only(self):
 		m.becomeCandidate()
 	case e.Leader == self.ID:
@@ -317,7 +313,7 @@ func (m *Member) transition(r Role, epoch, leader int32, vote ReplicaKey) {
 // whenDurable runs f once the current election state is durable, unless role or epoch have
 // changed by then.
 func (m *Member) whenDurable(f func()) {
-	if m.store.isDurable() || m.bugCTL04Wait() {
+	if m.store.isDurable() {
 		f()
 		return
 	}

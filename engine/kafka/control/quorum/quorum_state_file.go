@@ -59,7 +59,6 @@ type store struct {
 	self         ReplicaKey
 	quorum       func() (voterSet, int16) // current voters and level of kraft.version
 	votersInFile []int32                  // voters in a file of version 1
-	mutant       string
 	fatal        func(error)
 	onDurable    func() // called when a newer state is durable
 	// applied is the offset below which the log is committed and durable. The file stores it
@@ -132,10 +131,6 @@ func (s *store) parsed(f engine.FileID, done func(election, bool, error)) {
 	}
 	s.op = engine.DiskOp{Kind: engine.OpClose, File: f, Volume: s.vol}
 	s.op.Done = func(*engine.DiskOp) {
-		if err != nil && s.bugCTL04() {
-			done(election{Leader: -1, Vote: noReplica}, false, nil) // a file that was never synced may be incomplete
-			return
-		}
 		if err != nil {
 			done(election{Leader: -1, Vote: noReplica}, false, fmt.Errorf("%w: %w", ErrState, err))
 			return
@@ -227,9 +222,6 @@ const (
 
 func (s *store) next() {
 	tmp := s.path() + ".tmp"
-	if s.bugCTL04() && (s.step == stepSync || s.step == stepSyncDir) {
-		s.step++
-	}
 	op := &s.op
 	*op = engine.DiskOp{Volume: s.vol, File: op.File, Done: op.Done}
 	switch s.step {

@@ -24,9 +24,6 @@ type Filter struct {
 	txns            txns
 	retained        []uint64 // one bit for each record of the current batch
 	rewriter        record.Rewriter
-
-	mutant       string
-	mutantCounts Planted
 }
 
 // Round contains the parameters of a cleaning round.
@@ -37,15 +34,12 @@ type Round struct {
 	End               int64 // Dirty.End, even if the map ends before it
 	// Epochs are the offsets at which leader epochs begin, ascending.
 	Epochs []int64
-
-	Mutant string
 }
 
 // Start begins a round at the first segment of the log.
 func (f *Filter) Start(r Round) {
 	f.keys, f.now, f.deleteRetention, f.end = r.Keys, r.NowMs, r.DeleteRetentionMs, r.End
 	f.producers, f.epochs = nil, r.Epochs
-	f.mutant, f.mutantCounts = r.Mutant, Planted{}
 	f.txns.reset()
 	f.trim()
 }
@@ -58,7 +52,6 @@ func (f *Filter) Start(r Round) {
 func (f *Filter) Group(producers map[int64]LastRecord, next int64) {
 	f.producers, f.nextBase = producers, next
 	f.txns.group()
-	f.bugLOG15()
 	f.trim()
 }
 

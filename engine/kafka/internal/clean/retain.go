@@ -9,9 +9,8 @@ import (
 // LastRecord describes the last data batch of a producer in the log, and its epoch
 // (UnifiedLog.lastRecordsOfActiveProducers).
 type LastRecord struct {
-	Offset   int64 // offset of the last record in its last data batch, -1 if the log only has markers of it
-	Epoch    int16
-	Sequence int32 // sequence number of that record; only mutant LOG-16 uses it
+	Offset int64 // offset of the last record in its last data batch, -1 if the log only has markers of it
+	Epoch  int16
 	// Earlier contains the last offsets of the producer's other batches that a leader must
 	// recognize as duplicates. Kafka keeps only the last batch. A broker that has copied the
 	// log then rejects a retry of an earlier one with OUT_OF_ORDER_SEQUENCE_NUMBER, and the
@@ -61,7 +60,7 @@ func (f *Filter) checkBatchRetention(b record.Batch, records []byte) (v decision
 // found its marker without data (KIP-534).
 func (f *Filter) horizonPassed(b record.Batch) bool {
 	ms, set := b.DeleteHorizon()
-	return set && f.bugSynW17(ms <= f.now)
+	return set && ms <= f.now
 }
 
 // endsProducer reports whether a batch contains the last state of a producer: its last sequence
@@ -73,7 +72,7 @@ func (f *Filter) endsProducer(b record.Batch) bool {
 	case b.ProducerID() < 0 || !active:
 		return false
 	case last.Offset >= 0:
-		return f.bugLOG16(b, last, b.LastOffset() == last.Offset) || slices.Contains(last.Earlier, b.LastOffset())
+		return b.LastOffset() == last.Offset || slices.Contains(last.Earlier, b.LastOffset())
 	}
 	return b.Control() && b.ProducerEpoch() == last.Epoch
 }
@@ -83,7 +82,7 @@ func (f *Filter) endsProducer(b record.Batch) bool {
 // from this log could have a lower end offset and assign offsets a second time (KAFKA-17076).
 func (f *Filter) endsRound(b record.Batch) bool {
 	next := b.NextOffset()
-	return !f.bugLOG17(b) && (next == f.end || next == f.nextBase)
+	return next == f.end || next == f.nextBase
 }
 
 // beginsEpoch reports whether a leader epoch begins in a batch. A replica that is built from

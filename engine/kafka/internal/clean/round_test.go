@@ -18,7 +18,6 @@ type file struct {
 // partition is a log in memory. It is cleaned as package plog does it on disk, but without
 // asynchronous steps.
 type partition struct {
-	mutant string
 	Log
 	files           []file
 	deleteRetention int64
@@ -125,7 +124,7 @@ func (p *partition) round(f *Fill, g *Filter, keys *OffsetMap, nowMs int64, prod
 	if err := p.fill(f, keys, d); err != nil {
 		return d, err
 	}
-	r := Round{Keys: keys, NowMs: nowMs, DeleteRetentionMs: p.deleteRetention, End: d.End, Mutant: p.mutant}
+	r := Round{Keys: keys, NowMs: nowMs, DeleteRetentionMs: p.deleteRetention, End: d.End}
 	if err := p.filter(g, r, producers); err != nil {
 		return d, err
 	}

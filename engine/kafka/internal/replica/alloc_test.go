@@ -14,7 +14,7 @@ type unobserved struct{ engine.Host }
 func (unobserved) Observed() bool { return false }
 
 func TestFetchingAllocatesNothing(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	n.produce(c.batch("a", 10), 1)
 	c.w.Run(clock.Millisecond)
@@ -34,7 +34,7 @@ func TestFetchingAllocatesNothing(t *testing.T) {
 }
 
 func BenchmarkReplicatedProduce(b *testing.B) {
-	c := soloLeader(b, "")
+	c := soloLeader(b)
 	n := c.leader()
 	n.p.h = unobserved{n.h}
 	data := c.batch("a value of some length, so that the batch is not all header", 10)

@@ -28,7 +28,6 @@ type cluster struct {
 	nodes    []*node
 	reg      Registration
 	settings Settings
-	mutant   string
 
 	alters   []AlterRequest
 	altering func(n *node, r AlterRequest) (AlterResult, bool) // nil: the normal controller, see alter
@@ -65,13 +64,13 @@ type node struct {
 	slow    bool
 }
 
-func newCluster(t testing.TB, seed uint64, numNodes int, mut string) *cluster {
-	return newClusterOn(t, simdisk.Climate{}, seed, numNodes, mut)
+func newCluster(t testing.TB, seed uint64, numNodes int) *cluster {
+	return newClusterOn(t, simdisk.Climate{}, seed, numNodes)
 }
 
-func newClusterOn(t testing.TB, disks simdisk.Climate, seed uint64, numNodes int, mut string) *cluster {
+func newClusterOn(t testing.TB, disks simdisk.Climate, seed uint64, numNodes int) *cluster {
 	c := &cluster{
-		t: t, mutant: mut, cut: map[[2]int32]bool{},
+		t: t, cut: map[[2]int32]bool{},
 		settings: Settings{MinISR: 2, MaxMessageBytes: 1 << 20, LagTimeMax: 30 * clock.Second},
 		latency:  func() clock.Duration { return 100 * clock.Microsecond },
 	}
@@ -151,13 +150,13 @@ func (n *node) start() {
 	n.up = true
 	n.h = n.c.w.Boot(engine.NodeID(n.id))
 	n.epoch += 10
-	log := plog.New(n.h, 0, "t-0", plog.Config{SegmentBytes: 2000, Mutant: n.c.mutant, Warm: true})
+	log := plog.New(n.h, 0, "t-0", plog.Config{SegmentBytes: 2000, Warm: true})
 	n.log = log
 	log.Open(plog.Known{Start: n.stored, Recovery: n.recovery}, func(err error) {
 		if err != nil {
 			n.c.t.Fatalf("node %d: open: %v", n.id, err)
 		}
-		n.p = New(n, testTP, n.id, log, n.c.mutant)
+		n.p = New(n, testTP, n.id, log)
 		n.p.Opened(false, -1)
 		n.c.applyMetadata(n)
 	})
@@ -201,7 +200,6 @@ func (c *cluster) applyMetadata(n *node) {
 			n.f.Close()
 		}
 		cfg := DefaultFetcherConfig()
-		cfg.Mutant = c.mutant
 		n.f = NewFetcher(n, n.id, c.reg.Leader, &link{c: c, from: n, to: c.reg.Leader, life: n.incarnation()}, cfg)
 		n.f.Add(n.p)
 	} else if c.reg.LeaderEpoch != was {

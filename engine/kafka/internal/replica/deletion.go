@@ -95,7 +95,7 @@ func (p *Partition) storedStart() int64 {
 
 // storesDeletions reports whether a deletion counts only when it is on the disk.
 func (p *Partition) storesDeletions() bool {
-	return p.env.Settings(p.tp).StoresDeletions && !p.bugSynL11()
+	return p.env.Settings(p.tp).StoresDeletions
 }
 
 // raiseStart raises the log start offset. With StoresDeletions the offset is written to the

@@ -30,7 +30,7 @@ func (d *removal) want(t testing.TB, code int16, low int64) {
 
 // filled is a trio with some committed records. Deletions complete only when they are stored.
 func filled(t testing.TB, records int) *cluster {
-	c := trio(t, "")
+	c := trio(t)
 	c.settings.StoresDeletions = true
 	for range records {
 		c.ack(t, c.leader(), "a")
@@ -175,7 +175,7 @@ func fetchAfterMissedDeletion(c *cluster) int {
 // With StoresDeletions, a replica that was offline when records were deleted may not join the
 // ISR before it has the new log start.
 func TestFollowerJoinsTheISRAfterItHasAppliedADeletion(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	c.settings.StoresDeletions = true
 	n := fetchAfterMissedDeletion(c)
 	if len(c.alters) != n {
@@ -193,7 +193,7 @@ func TestFollowerJoinsTheISRAfterItHasAppliedADeletion(t *testing.T) {
 
 // Without StoresDeletions, a replica that has missed a deletion joins the ISR with its first fetch, as in Kafka.
 func TestFollowerJoinsTheISRWithoutADeletionByDefault(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := fetchAfterMissedDeletion(c)
 	if len(c.alters) != n+1 {
 		t.Fatal("node 3 does not join")
@@ -203,7 +203,7 @@ func TestFollowerJoinsTheISRWithoutADeletionByDefault(t *testing.T) {
 // A deletion may end within a batch. A replica that begins there copies the complete batch
 // and hides the records below the start.
 func TestFollowerBeginsWithinABatch(t *testing.T) {
-	c := newCluster(t, 1, 3, "")
+	c := newCluster(t, 1, 3)
 	c.node(3).kill()
 	c.reg.ISR = []int32{1, 2}
 	c.elect(1)

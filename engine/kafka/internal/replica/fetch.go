@@ -22,8 +22,6 @@ type FetchArgs struct {
 	AnyReplica       bool   // a consumer that may read from a follower (Fetch v11)
 	Rack             string // rack of a consumer that may be sent to a nearer replica
 	ReadOnly         bool   // the logs are read again for a waiting fetch: do not store the follower's progress
-	ToEnd            bool   // LOG-10: FetchResult.AtEnd of the first read
-	Unfenced         bool   // REP-19: the session has not stored CurrentEpoch
 }
 
 // FetchResult is the result for one partition. LeaderID and LeaderEpoch are always set
@@ -40,7 +38,7 @@ type FetchResult struct {
 	LeaderEpoch      int32
 	Preferred        int32 // the replica to read from instead, -1 none
 	ReachedReadBound bool  // nothing more can be read now
-	AtEnd            bool  // LOG-10: the bound was the end of the log
+	AtEnd            bool  // the bound was the end of the log
 	// Cold says that there are more records, but the log must load their position from disk.
 	// Call Partition.Load, and fetch again when it is done.
 	Cold bool
@@ -107,13 +105,12 @@ func (p *Partition) checkEpoch(epoch int32) int16 {
 // contains the high watermark from before, as in Kafka.
 func (p *Partition) Fetch(a FetchArgs) FetchResult {
 	r := FetchResult{HW: -1, LSO: -1, LogStart: -1, LeaderID: p.leaderID, LeaderEpoch: p.leaderEpoch, Preferred: -1}
-	epoch := p.bugREP03(&a, max(a.CurrentEpoch, -1)) // FetchRequest.optionalEpoch
+	epoch := max(a.CurrentEpoch, -1) // FetchRequest.optionalEpoch
 	if r.Code = p.checkEpoch(epoch); r.Code == codeNotLeader && p.mayServeAsFollower(&a) {
 		r.Code = 0
 		p.h.Probe("replica.fetch.from-follower")
 	}
 	if r.Code != 0 {
-		p.bugREP17(&a)
 		return r
 	}
 	if to := p.preferred(&a); to >= 0 {
@@ -126,17 +123,10 @@ func (p *Partition) Fetch(a FetchArgs) FetchResult {
 			return r
 		}
 	}
-	note := f != nil && !a.ReadOnly
 	end := p.log.End() // before the read
-	if note && p.bugREP11() {
-		p.updateFetchState(f, &a, end)
-		note = false
-	}
 	p.read(&a, &r, end)
-	if note && r.Code == 0 && r.Diverging == nil {
+	if f != nil && !a.ReadOnly && r.Code == 0 && r.Diverging == nil {
 		p.updateFetchState(f, &a, end)
-	} else if note && r.Code != 0 {
-		p.bugREP17(&a)
 	}
 	p.finish()
 	return r
@@ -181,7 +171,7 @@ func (p *Partition) read(a *FetchArgs, r *FetchResult, end int64) {
 		r.Code = codeOutOfRange
 		return
 	}
-	bound := p.bugBound(a, p.readBound(a, end), end)
+	bound := p.readBound(a, end)
 	r.AtEnd = bound == end
 	if a.Offset >= bound {
 		r.ReachedReadBound, r.changes = true, p.changes
@@ -208,7 +198,6 @@ func (p *Partition) read(a *FetchArgs, r *FetchResult, end int64) {
 			r.Cold, r.abortedTo = true, s.Next
 			return
 		}
-		p.bugTXN08(a, r)
 	}
 	r.Slice, r.Bytes = s, s.Len
 	if s.Len > 0 && p.h.Observed() {
@@ -279,7 +268,6 @@ func (p *Partition) diverging(a *FetchArgs) (*Diverging, int16) {
 	if epoch < 0 || end < 0 {
 		return nil, codeOutOfRange
 	}
-	epoch = p.bugREP02(epoch, a.LastFetchedEpoch)
 	if epoch < a.LastFetchedEpoch || end < a.Offset {
 		return &Diverging{Epoch: epoch, End: end}, 0
 	}

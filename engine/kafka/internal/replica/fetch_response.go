@@ -55,7 +55,6 @@ func (f *Fetcher) onPartitions() {
 			if !item.it.inSync { // a throttle may apply to it
 				f.skips.left = 0
 			}
-			item.it.p.bugREP12()
 			continue
 		}
 		f.active = append(f.active, i)
@@ -102,9 +101,7 @@ func (item *roundItem) current() bool {
 func (f *Fetcher) onPartition(item *roundItem, rp *kmsg.FetchResponseTopicPartition) {
 	if !item.current() {
 		f.h.Probe("replica.fetcher.stale")
-		if !f.bugREP27(item.it.p) {
-			return
-		}
+		return
 	}
 	p := item.it.p
 	if rp.ErrorCode != 0 {
@@ -119,9 +116,6 @@ func (f *Fetcher) onPartition(item *roundItem, rp *kmsg.FetchResponseTopicPartit
 			AskedOffset: item.offset, NowOffset: p.log.End(),
 		}
 		l.emit(p.h)
-	}
-	if f.bugEXT05(item, rp) {
-		return
 	}
 	// Without the tagged field, the epoch is -1.
 	if d := rp.DivergingEpoch; d.Epoch >= 0 || d.EndOffset >= 0 {
@@ -148,7 +142,7 @@ func (f *Fetcher) onPartition(item *roundItem, rp *kmsg.FetchResponseTopicPartit
 // and the log start.
 func (f *Fetcher) onRecords(item *roundItem, rp *kmsg.FetchResponseTopicPartition) {
 	p := item.it.p
-	if base, ok := p.startsWithinBatch(rp.RecordBatches, rp.LogStartOffset); ok && !p.bugEXT06() {
+	if base, ok := p.startsWithinBatch(rp.RecordBatches, rp.LogStartOffset); ok {
 		f.restartAtBatch(item, rp, base)
 		return
 	}
@@ -160,14 +154,9 @@ func (f *Fetcher) onRecords(item *roundItem, rp *kmsg.FetchResponseTopicPartitio
 	f.env.Replicated(p.tp, len(data))
 	if len(data) == 0 {
 		item.it.inSync = p.log.End() >= rp.HighWatermark
-		p.bugREP12()
 		p.applyLeaderHW(rp.HighWatermark)
 		p.applyLeaderStart(rp.LogStartOffset)
 		p.finish()
-		return
-	}
-	if p.bugEXT08(data) {
-		f.fail(item.it)
 		return
 	}
 	a := f.newAppend()
@@ -210,7 +199,6 @@ func (f *Fetcher) restartAtBatch(item *roundItem, rp *kmsg.FetchResponseTopicPar
 func (f *Fetcher) onCorrupt(it *fetchedPartition, err error) {
 	f.h.Probe("replica.fetcher.corrupt")
 	f.h.Logf(engine.Info, "replica: %s-%d: rejected the fetched records, fetching again: %v", it.p.tp.Topic, it.p.tp.Partition, err)
-	f.bugREP28()
 	f.backOff(it)
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 func TestFetchIsFencedByLeaderEpoch(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	c.elect(1)
 	c.w.Run(clock.Millisecond) // epoch 2
 	for _, tt := range []struct {
@@ -37,7 +37,7 @@ func TestFetchIsFencedByLeaderEpoch(t *testing.T) {
 }
 
 func TestConsumersReadBelowTheHighWatermarkFollowersBelowTheEnd(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	n.produce(c.batch("a", 2), 1)
 	n.produce(c.batch("b", 1), 1)
@@ -76,7 +76,7 @@ func TestConsumersReadBelowTheHighWatermarkFollowersBelowTheEnd(t *testing.T) {
 }
 
 func TestFetchReturnsOneBatchOverTheLimitOnlyIfAsked(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	c.leader().produce(c.batch("a", 5), 1)
 	c.w.Run(clock.Millisecond)
 	p := c.leader().p
@@ -91,7 +91,7 @@ func TestFetchReturnsOneBatchOverTheLimitOnlyIfAsked(t *testing.T) {
 }
 
 func TestShortFetchReturnsABatch(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	n.produce(c.batch("a", 1), 1)
 	n.produce(c.batch("b", 1), 1)
@@ -103,7 +103,7 @@ func TestShortFetchReturnsABatch(t *testing.T) {
 }
 
 func TestDivergingFetchStoresNoProgress(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	n.produce(c.batch("a", 3), 1)
 	c.w.Run(clock.Millisecond)
@@ -151,7 +151,7 @@ func TestDivergingFetchStoresNoProgress(t *testing.T) {
 }
 
 func TestFetchOfAnUnassignedReplica(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	p := c.leader().p
 	a := FetchArgs{CurrentEpoch: 1, LastFetchedEpoch: -1, Follower: 9, FollowerEpoch: -1, MaxBytes: 1}
 	if r := p.Fetch(a); r.Code != codeUnknownEpoch {
@@ -171,7 +171,7 @@ func TestFetchOfAnUnassignedReplica(t *testing.T) {
 }
 
 func TestReadOnlyFetchStoresNoProgress(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	c.leader().p.Fetch(FetchArgs{CurrentEpoch: 1, LastFetchedEpoch: -1, Follower: 2, FollowerEpoch: 10, MaxBytes: 1, ReadOnly: true})
 	if n := len(facts[view.FollowerFetched](c.leader())); n != 0 {
 		t.Fatalf("%d fetches noted", n)
@@ -179,7 +179,7 @@ func TestReadOnlyFetchStoresNoProgress(t *testing.T) {
 }
 
 func TestWatchersAreWokenOnceAndLater(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	woken := map[string]int{}
 	watch := func(name string, on Change) *Watcher {

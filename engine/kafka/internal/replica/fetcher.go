@@ -36,7 +36,6 @@ type Fetcher struct {
 	partitions []*fetchedPartition // ordered by topic, id and partition
 	nextFirst  int                 // first partition in the next request; it rotates, because the response size is limited
 	closed     bool
-	dead       bool // mutant REP-28
 
 	req       kmsg.FetchRequest
 	session   wire.FetchSession
@@ -166,7 +165,7 @@ func (f *Fetcher) busy() bool { return f.inFlight || f.appends > 0 }
 
 // send begins a round, or waits until the backoff of a partition ends.
 func (f *Fetcher) send() {
-	if f.closed || f.busy() || f.bugREP28Dead() {
+	if f.closed || f.busy() {
 		return
 	}
 	f.h.StopTimer(&f.timer)

@@ -10,8 +10,8 @@ import (
 )
 
 // trio returns three nodes. Node 1 leads in epoch 1 and the others follow.
-func trio(t testing.TB, mut string) *cluster {
-	c := newCluster(t, 1, 3, mut)
+func trio(t testing.TB) *cluster {
+	c := newCluster(t, 1, 3)
 	c.elect(1)
 	c.w.Run(10 * clock.Millisecond)
 	return c
@@ -39,7 +39,7 @@ func (c *cluster) ack(t testing.TB, n *node, value string) *sent {
 }
 
 func TestFollowersCopyTheLeader(t *testing.T) {
-	c := trio(t, "")
+	c := trio(t)
 	for i := range 50 {
 		c.leader().produce(c.batch("value", 1+i%3), -1)
 		c.w.Run(clock.Duration(i) * clock.Millisecond)
@@ -65,7 +65,7 @@ func TestFollowersCopyTheLeader(t *testing.T) {
 }
 
 func TestReplicationIsPrompt(t *testing.T) {
-	c := trio(t, "")
+	c := trio(t)
 	c.ack(t, c.leader(), "first")
 	start := c.w.Now()
 	s := c.ack(t, c.leader(), "second")
@@ -75,7 +75,7 @@ func TestReplicationIsPrompt(t *testing.T) {
 }
 
 func TestDivergentRecordsAreTruncated(t *testing.T) {
-	c := trio(t, "")
+	c := trio(t)
 	c.ack(t, c.leader(), "shared")
 	for _, n := range []int32{2, 3} {
 		c.cut[[2]int32{n, 1}] = true
@@ -99,7 +99,7 @@ func TestFollowerStepsBackFromAnUnknownEpoch(t *testing.T) {
 	// Node 1 writes in epoch 1, and alone in epoch 3. Node 2 writes alone in epoch
 	// 2 and then leads in epoch 4. Node 1 fetches with epoch 3 and gets epoch 2,
 	// which it does not have. It truncates to the end of epoch 1 and fetches again.
-	c := trio(t, "")
+	c := trio(t)
 	c.cut[[2]int32{1, 2}], c.cut[[2]int32{3, 2}] = true, true
 	c.ack(t, c.leader(), "shared")
 	c.cut[[2]int32{2, 1}], c.cut[[2]int32{3, 1}] = true, true
@@ -123,7 +123,7 @@ func TestFollowerStepsBackFromAnUnknownEpoch(t *testing.T) {
 }
 
 func TestRestartedFollowerCatchesUpAndRejoins(t *testing.T) {
-	c := trio(t, "")
+	c := trio(t)
 	c.ack(t, c.leader(), "a")
 	c.node(3).kill()
 	c.reg.ISR, c.reg.PartitionEpoch = []int32{1, 2}, c.reg.PartitionEpoch+1
@@ -144,7 +144,7 @@ func TestRestartedFollowerCatchesUpAndRejoins(t *testing.T) {
 }
 
 func TestCorruptResponseIsFetchedAgain(t *testing.T) {
-	c := trio(t, "")
+	c := trio(t)
 	c.corrupt = 2
 	s := c.leader().produce(c.batch("a", 1), -1)
 	c.w.Run(500 * clock.Millisecond)
@@ -158,7 +158,7 @@ func TestCorruptResponseIsFetchedAgain(t *testing.T) {
 }
 
 func TestFencedFollowerWaitsForMetadata(t *testing.T) {
-	c := trio(t, "")
+	c := trio(t)
 	c.ack(t, c.leader(), "a")
 	c.solo = 1
 	c.elect(1)
@@ -178,7 +178,7 @@ func TestFencedFollowerWaitsForMetadata(t *testing.T) {
 }
 
 func TestUnknownEpochBacksOff(t *testing.T) {
-	c := trio(t, "")
+	c := trio(t)
 	c.solo = 2
 	c.elect(1)
 	c.w.Run(3 * clock.Second)
@@ -193,7 +193,7 @@ func TestUnknownEpochBacksOff(t *testing.T) {
 }
 
 func TestUnreachableLeaderIsTriedAgain(t *testing.T) {
-	c := trio(t, "")
+	c := trio(t)
 	c.cut[[2]int32{2, 1}] = true
 	s := c.leader().produce(c.batch("a", 1), -1)
 	c.w.Run(5 * clock.Second)
@@ -205,7 +205,7 @@ func TestUnreachableLeaderIsTriedAgain(t *testing.T) {
 
 func TestOutOfRangeFollowerTruncatesToAShorterLeader(t *testing.T) {
 	// The log of follower 2 ends above the leader's, so its fetch is out of range.
-	c := trio(t, "")
+	c := trio(t)
 	c.ack(t, c.leader(), "a")
 	c.w.Run(clock.Second)
 	p := c.node(2).p
@@ -235,7 +235,7 @@ func TestOutOfRangeFollowerTruncatesToAShorterLeader(t *testing.T) {
 // checkpoint is lowered. Otherwise a crash would restore the old high watermark
 // over new records.
 func TestNothingIsAppendedBeforeTheCheckpointIsLowered(t *testing.T) {
-	c := trio(t, "")
+	c := trio(t)
 	for _, v := range []string{"a", "b", "c"} {
 		c.ack(t, c.leader(), v)
 	}
@@ -269,7 +269,7 @@ func TestNothingIsAppendedBeforeTheCheckpointIsLowered(t *testing.T) {
 }
 
 func TestFollowerBelowTheLeadersStartRestartsItsLog(t *testing.T) {
-	c := newCluster(t, 1, 2, "")
+	c := newCluster(t, 1, 2)
 	done := false
 	c.node(1).log.TruncateFully(100, func(err error) { done = err == nil })
 	c.w.Until("log begins at 100", clock.Minute, func() bool { return done })
@@ -291,7 +291,7 @@ func TestFollowerBelowTheLeadersStartRestartsItsLog(t *testing.T) {
 }
 
 func TestStaleResponseIsIgnored(t *testing.T) {
-	c := trio(t, "")
+	c := trio(t)
 	c.ack(t, c.leader(), "a")
 	c.latency = func() clock.Duration { return 50 * clock.Millisecond }
 	c.leader().produce(c.batch("b", 1), 1)
@@ -348,7 +348,7 @@ func TestBatchesOfALaterEpochAreNotAppended(t *testing.T) {
 }
 
 func TestFollowerHighWatermarkIsTheLeadersWithinItsLog(t *testing.T) {
-	c := trio(t, "")
+	c := trio(t)
 	c.ack(t, c.leader(), "a")
 	c.w.Run(2 * clock.Second)
 	p := c.node(2).p
@@ -369,7 +369,7 @@ func TestADamagedLogIsFetchedAgain(t *testing.T) {
 		led   bool // it becomes leader again before the append has ended
 	}{{"at rest", false, false}, {"while it writes", true, false}, {"and leads again before", true, true}} {
 		t.Run(c.name, func(t *testing.T) {
-			g := trio(t, "")
+			g := trio(t)
 			for range 40 {
 				g.ack(t, g.leader(), "a value that fills segments, and another one")
 			}

@@ -22,7 +22,7 @@ func (p *Partition) fetchable(leader int32) bool {
 // lastFetchedEpoch is the leader epoch of the last record, -1 if the epoch cache is
 // empty.
 func (p *Partition) lastFetchedEpoch() int32 {
-	if epoch, ok := p.log.LastEpoch(); ok && !p.mutantState.epoch {
+	if epoch, ok := p.log.LastEpoch(); ok {
 		return epoch
 	}
 	return -1
@@ -92,7 +92,6 @@ func (p *Partition) fetchedAppended(a *plog.Append, leaderHW, leaderStart int64,
 			p.emitAppended(a.Data, false)
 			p.maybeEmitProducers()
 		}
-		p.mutantState.epoch = false
 		if !p.closed {
 			if p.leaderEpoch == epoch {
 				p.applyLeaderHW(leaderHW)
@@ -120,8 +119,6 @@ func (p *Partition) truncateDiverged(d Diverging, fetched int64) {
 	case d.End < 0:
 		to = min(fetched, own)
 	case epoch < 0 || end < 0:
-		to = min(d.End, own)
-	case p.bugREP02NoEpoch():
 		to = min(d.End, own)
 	case epoch != d.Epoch:
 		p.h.Probe("replica.diverged.step-back")
@@ -236,7 +233,7 @@ func (p *Partition) afterTruncation(end int64, full bool) {
 		})
 	}
 	p.start = p.log.Start()
-	if hw := max(min(p.hw, p.log.End()), p.log.Start()); hw != p.hw && !(full && p.bugREP16()) {
+	if hw := max(min(p.hw, p.log.End()), p.log.Start()); hw != p.hw {
 		p.setHW(hw)
 	}
 	p.ops++ // no append until the checkpoints are lowered

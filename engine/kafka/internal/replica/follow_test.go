@@ -15,7 +15,7 @@ import (
 // soloFollower returns a follower in epoch 2, after a crash. Its log has records of epoch 1, all below its recovery
 // point, and its high watermark is 0. The test plays the leader.
 func soloFollower(t *testing.T, records int) (*cluster, *node) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.node(1)
 	for range records {
 		n.produce(c.batch("a", 1), 1)

@@ -41,7 +41,7 @@ func newFollower(id int32) follower {
 // resetFollowers starts a leader epoch. Members of the ISR have replica.lag.time.max.ms
 // for their first fetch.
 func (p *Partition) resetFollowers(isr []int32) {
-	p.dropFollowers()
+	p.followers = p.followers[:0]
 	for _, id := range p.replicas {
 		if id == p.self {
 			continue
@@ -52,12 +52,6 @@ func (p *Partition) resetFollowers(isr []int32) {
 		}
 		p.followers = append(p.followers, f)
 	}
-	p.bugREP05()
-}
-
-func (p *Partition) dropFollowers() {
-	p.bugREP05Keep()
-	p.followers = p.followers[:0]
 }
 
 // markComplete marks the followers that have all committed records according to the controller.
@@ -78,7 +72,6 @@ func (p *Partition) Awaits(id int32) bool {
 // setReplicas changes the assignment within a leader epoch. Followers that remain keep
 // their state.
 func (p *Partition) setReplicas(replicas []int32) {
-	p.bugREP30(replicas)
 	p.replicas = replicas
 	next := make([]follower, 0, len(replicas))
 	for _, id := range replicas {
@@ -192,7 +185,7 @@ func (p *Partition) updateFetchState(f *follower, a *FetchArgs, end int64) {
 	}
 	p.reportIdle(f)
 	moved := f.leo != a.Offset
-	f.leo, f.logStart = p.bugBLD03(f.leo, a.Offset), a.FollowerLogStart
+	f.leo, f.logStart = a.Offset, a.FollowerLogStart
 	f.leaderEnd = max(f.leaderEnd, end)
 	f.fetchedAt = now
 	f.brokerEpoch = a.FollowerEpoch

@@ -22,27 +22,19 @@ func (p *Partition) advanceHW() {
 		return
 	}
 	settings := p.env.Settings(p.tp)
-	if len(p.isr.committed) < p.minISROf(settings) && !p.bugREP32() {
+	if len(p.isr.committed) < p.minISROf(settings) {
 		p.h.Probe("replica.hw.min-isr")
-		p.bugSynL5()
 		return
 	}
-	end := p.log.End()
-	isr, joining := p.isr.maximal(), true
-	if p.bugREP06() {
-		isr, joining = p.isr.committed, false
-	}
-	to, now, lag := end, p.h.Now(), settings.LagTimeMax
+	isr, end, now := p.isr.maximal(), p.log.End(), p.h.Now()
+	to := end
 	for i := range p.followers {
 		f := &p.followers[i]
-		if f.leo >= to {
-			continue
-		}
-		if slices.Contains(isr, f.id) || joining && f.caughtUp(end, now, lag) && (p.eligible(f) || p.bugREP20()) {
+		if f.leo < to && (slices.Contains(isr, f.id) || f.caughtUp(end, now, settings.LagTimeMax) && p.eligible(f)) {
 			to = f.leo
 		}
 	}
-	if to > p.hw || p.bugSynW5(to) {
+	if to > p.hw {
 		p.setHW(max(to, p.log.Start()))
 	}
 }
@@ -67,7 +59,6 @@ func (p *Partition) setHW(to int64) {
 	from, stable := p.hw, p.LSO()
 	p.hw = to
 	p.log.Committed(to)
-	p.bugLOG11Note()
 	if p.h.Observed() {
 		l := &p.lent().moved
 		l.fact = view.HWMoved{TP: p.tp, LeaderEpoch: p.leaderEpoch, From: from, To: to, End: p.log.End()}
@@ -76,7 +67,7 @@ func (p *Partition) setHW(to int64) {
 		}
 		l.emit(p.h)
 	}
-	if p.role == RoleLeader || p.bugREP31Complete() {
+	if p.role == RoleLeader {
 		p.completeCovered()
 	}
 	p.emitStable()

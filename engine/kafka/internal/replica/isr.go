@@ -53,7 +53,7 @@ func (s *isrState) clear(h engine.Host) {
 // KIP-903).
 func (p *Partition) eligible(f *follower) bool {
 	epoch, ok := p.env.Eligible(p.tp, f.id)
-	return p.bugREP09(ok && f.brokerEpoch != noEpoch && (f.brokerEpoch == -1 || f.brokerEpoch == epoch))
+	return ok && f.brokerEpoch != noEpoch && (f.brokerEpoch == -1 || f.brokerEpoch == epoch)
 }
 
 // maybeExpand proposes to add a follower that has reached the high watermark and the start
@@ -63,7 +63,7 @@ func (p *Partition) maybeExpand(f *follower) {
 	if p.isr.proposed != nil || slices.Contains(p.isr.committed, f.id) || f.leo < p.hw || !p.eligible(f) {
 		return
 	}
-	if f.leo < p.epochStart && !p.bugREP04() {
+	if f.leo < p.epochStart {
 		p.h.Probe("replica.expand.epoch-start")
 		return
 	}
@@ -106,7 +106,7 @@ func (p *Partition) shrink() {
 	keep := make([]int32, 0, len(p.isr.committed))
 	for _, id := range p.isr.committed {
 		f := p.follower(id)
-		if id == p.self || f != nil && f.caughtUp(end, now, lag) || p.bugSyn18(f) {
+		if id == p.self || f != nil && f.caughtUp(end, now, lag) {
 			keep = append(keep, id)
 		}
 	}
@@ -183,7 +183,6 @@ func (p *Partition) onAltered(prop *proposal, r AlterResult) {
 		if p.h.Observed() {
 			p.h.Emit(view.ISRRefused{TP: p.tp, LeaderEpoch: prop.req.LeaderEpoch, PartitionEpoch: prop.req.PartitionEpoch, Code: r.Code})
 		}
-	case p.bugBLD17():
 	default:
 		p.h.SetTimer(&p.isr.timer, p.h.Now().Add(alterBackoff))
 	}
@@ -196,12 +195,10 @@ func (p *Partition) onAccepted(r AlterResult) {
 		return // a result of another epoch decides nothing: wait for new metadata
 	}
 	p.partitionEpoch = r.PartitionEpoch
-	isr, before := slices.Clone(r.ISR), len(p.isr.committed)
+	isr := slices.Clone(r.ISR)
 	slices.Sort(isr)
 	p.isr.commit(p.h, isr)
 	p.emitISR()
 	p.markComplete(isr, nil)
-	if !p.bugBLD16(before) {
-		p.advanceHW()
-	}
+	p.advanceHW()
 }

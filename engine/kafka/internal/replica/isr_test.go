@@ -25,7 +25,7 @@ func (c *cluster) tickFor(d clock.Duration) {
 }
 
 func TestShrinkRemovesFollowersThatLagTooLong(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	s := n.produce(c.batch("a", 1), -1)
 	c.tickFor(29 * clock.Second)
@@ -58,7 +58,7 @@ func TestShrinkRemovesFollowersThatLagTooLong(t *testing.T) {
 }
 
 func TestAFollowerOneRoundBehindStaysCaughtUp(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	for i := range int64(60) { // each fetch is at the log end of the previous fetch
 		n.produce(c.batch("a", 1), 1)
@@ -95,7 +95,7 @@ func TestExpandNeedsHighWatermarkEpochStartAndEligibility(t *testing.T) {
 		{"no broker epoch", func(c *cluster) { c.node(3).epoch = -1 }, 4, true},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			c := soloLeader(t, "")
+			c := soloLeader(t)
 			n := c.leader()
 			c.setISR(1, 2)
 			n.produce(c.batch("a", 3), 1)
@@ -138,7 +138,7 @@ func TestFollowerWithoutRecordsStartsAtTheLogStart(t *testing.T) {
 		{"eligible", []int32{1}, []int32{3}, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			k := newCluster(t, 1, 3, "")
+			k := newCluster(t, 1, 3)
 			k.solo, k.reg.ISR, k.reg.ELR = 1, c.isr, c.elr
 			k.elect(1)
 			k.w.Run(clock.Millisecond)
@@ -154,7 +154,7 @@ func TestFollowerWithoutRecordsStartsAtTheLogStart(t *testing.T) {
 }
 
 func TestExpandWaitsForTheEpochStart(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	c.setISR(1, 2)
 	n.produce(c.batch("a", 3), 1)
@@ -176,7 +176,7 @@ func TestExpandWaitsForTheEpochStart(t *testing.T) {
 }
 
 func TestHighWatermarkIncludesTheNewMemberDuringAnExpansion(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	c.setISR(1, 2)
 	c.altering = func(n *node, r AlterRequest) (AlterResult, bool) { return AlterResult{}, false }
@@ -202,7 +202,7 @@ func TestHighWatermarkIncludesTheNewMemberDuringAnExpansion(t *testing.T) {
 }
 
 func TestHighWatermarkWaitsForACaughtUpReplicaOutsideTheISR(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	c.setISR(1, 2)
 	c.node(3).fenced = true
@@ -254,7 +254,7 @@ func TestAlterPartitionResponses(t *testing.T) {
 		{"no answer", AlterResult{Err: errLink}, again},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			c := soloLeader(t, "")
+			c := soloLeader(t)
 			c.setISR(old...)
 			c.altering = func(*node, AlterRequest) (AlterResult, bool) { return tt.res, true }
 			c.fetchAs(3, 0)
@@ -290,7 +290,7 @@ func TestAlterPartitionResponses(t *testing.T) {
 }
 
 func TestNewMetadataReplacesAPendingProposal(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	c.setISR(1, 2)
 	c.altering = func(n *node, r AlterRequest) (AlterResult, bool) {
 		return AlterResult{Leader: 1, LeaderEpoch: 1, PartitionEpoch: 3, ISR: []int32{1, 2, 3}}, true
@@ -305,7 +305,7 @@ func TestNewMetadataReplacesAPendingProposal(t *testing.T) {
 }
 
 func TestOlderRegistrationIsIgnoredAndAnEqualOneKeepsTheProposal(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	c.setISR(1, 2)
 	c.altering = func(*node, AlterRequest) (AlterResult, bool) {
 		return AlterResult{Code: codeInvalidUpdateVersion}, true
@@ -322,7 +322,7 @@ func TestOlderRegistrationIsIgnoredAndAnEqualOneKeepsTheProposal(t *testing.T) {
 }
 
 func TestNewLeaderEpochResetsFollowerState(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	s := n.produce(c.batch("a", 1), 1)
 	c.w.Run(clock.Millisecond)
@@ -341,7 +341,7 @@ func TestNewLeaderEpochResetsFollowerState(t *testing.T) {
 }
 
 func TestBuggifiedISRIsOnlyLate(t *testing.T) {
-	c := newCluster(t, 1, 3, "")
+	c := newCluster(t, 1, 3)
 	c.solo = 1
 	hits := 0
 	c.node(1).p.siteLate.Choose = func() bool { hits++; return hits <= 2 }

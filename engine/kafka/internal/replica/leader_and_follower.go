@@ -20,7 +20,7 @@ func (p *Partition) Apply(reg Registration) {
 	if p.pending != nil {
 		known, knownLeader = p.pending.PartitionEpoch, p.pending.LeaderEpoch
 	}
-	if reg.LeaderEpoch < knownLeader || reg.PartitionEpoch < known && !p.bugBLD26() {
+	if reg.LeaderEpoch < knownLeader || reg.PartitionEpoch < known {
 		return
 	}
 	reg.Replicas = slices.Clone(reg.Replicas)
@@ -65,9 +65,7 @@ func (p *Partition) becomeLeader(reg Registration) {
 	p.epochStart = p.log.End()
 	p.log.CapCleaned()
 	p.deletedBelow = p.log.Start()
-	if !p.bugREP13() {
-		p.log.AssignEpoch(reg.LeaderEpoch, p.epochStart)
-	}
+	p.log.AssignEpoch(reg.LeaderEpoch, p.epochStart)
 	p.replicas = reg.Replicas
 	p.resetFollowers(reg.ISR)
 	p.markComplete(reg.ISR, reg.ELR)
@@ -111,12 +109,11 @@ func (p *Partition) becomeFollower(reg Registration) {
 	led := p.role == RoleLeader
 	newEpoch := reg.LeaderEpoch > p.leaderEpoch || p.role != RoleFollower
 	p.pending = nil
-	p.bugREP14(reg.Leader, newEpoch)
 	p.role = RoleFollower
 	p.leaderID, p.leaderEpoch, p.partitionEpoch = reg.Leader, reg.LeaderEpoch, reg.PartitionEpoch
 	p.replicas = reg.Replicas
 	p.electable = slices.Contains(reg.ISR, p.self) || slices.Contains(reg.ELR, p.self)
-	p.dropFollowers()
+	p.followers = p.followers[:0]
 	p.isr.clear(p.h)
 	if !newEpoch {
 		return
@@ -140,9 +137,6 @@ func (p *Partition) becomeFollower(reg Registration) {
 // stepDown fails every waiting produce. Its records may be truncated, and others
 // may get their offsets.
 func (p *Partition) stepDown() {
-	if p.bugREP31() {
-		return
-	}
 	if !p.waiting.empty() || !p.pendingDuplicates.empty() {
 		p.h.Probe("replica.produce.step-down")
 	}

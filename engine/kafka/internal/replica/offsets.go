@@ -30,7 +30,7 @@ func (p *Partition) ListOffsets(query int64, currentEpoch int32, committed, foll
 	} else if committed {
 		bound, isolation = p.LSO(), "read_committed"
 	}
-	lagging := !follower && p.hw < p.epochStart && !p.bugREP18()
+	lagging := !follower && p.hw < p.epochStart
 	switch {
 	case query == QueryLatest && lagging, query == QueryMaxTimestamp && lagging:
 		p.h.Probe("replica.offset-not-available")
@@ -42,7 +42,6 @@ func (p *Partition) ListOffsets(query int64, currentEpoch int32, committed, foll
 	case query == QueryMaxTimestamp:
 		p.log.MaxTimestamp(bound, p.lookupDone(query, bound, isolation, false, done))
 	case query >= 0:
-		bound = p.bugBLD02(bound, committed && !follower)
 		p.log.LookupTimestamp(query, bound, p.lookupDone(query, bound, isolation, lagging, done))
 	default:
 		done(codeUnsupported, -1, -1, -1)
@@ -94,8 +93,5 @@ func (p *Partition) OffsetForLeaderEpoch(currentEpoch, epoch int32, follower boo
 		return code, -1, -1
 	}
 	e, end = p.log.EndOffsetFor(epoch)
-	if e >= 0 && p.bugREP02NoEpoch() {
-		e = epoch
-	}
 	return 0, e, end
 }

@@ -30,7 +30,7 @@ func (c *cluster) list(t *testing.T, query int64, follower bool) listed {
 }
 
 func TestListOffsets(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	base := int64(1_700_000_000_000)
 	c.w.Run(5 * clock.Second)
@@ -67,7 +67,7 @@ func TestListOffsets(t *testing.T) {
 }
 
 func TestOffsetIsNotAvailableWhileTheHighWatermarkLags(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	n.produce(c.batch("a", 3), 1)
 	c.w.Run(clock.Millisecond)
@@ -98,7 +98,7 @@ func TestOffsetIsNotAvailableWhileTheHighWatermarkLags(t *testing.T) {
 }
 
 func TestTimestampLookupFailsWhenLeadershipChanges(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	n.produce(c.batch("a", 3), 1)
 	c.w.Run(clock.Millisecond)
@@ -115,7 +115,7 @@ func TestTimestampLookupFailsWhenLeadershipChanges(t *testing.T) {
 }
 
 func TestOffsetForLeaderEpoch(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	n.produce(c.batch("a", 3), 1)
 	c.w.Run(clock.Millisecond)

@@ -22,7 +22,7 @@ func (f *Fetcher) handleOutOfRange(item *roundItem) {
 			return
 		}
 		f.listOffset(it, gen, epoch, QueryEarliest, func(start int64) {
-			if start > it.p.log.End() || it.p.bugBLD19() {
+			if start > it.p.log.End() {
 				f.resumeAfter(it, func() { it.p.truncateFully(start) })
 			} else {
 				f.resumeFetching(it)

@@ -23,12 +23,11 @@ const (
 // calls no callback before its own state is consistent: ProduceWaiter.Done is called at
 // the end of a call, Watcher.Wake in a later event.
 type Partition struct {
-	env    Env
-	h      engine.Host
-	tp     view.TP
-	self   int32
-	log    *plog.Log
-	mutant string
+	env  Env
+	h    engine.Host
+	tp   view.TP
+	self int32
+	log  *plog.Log
 
 	opened  bool
 	offline bool
@@ -58,7 +57,7 @@ type Partition struct {
 	fetcher          *Fetcher // started again when ops is 0 or the epoch has changed; nil if there is none
 	onIdle           func()   // called once when ops is 0, before anything else begins
 	refetchFrom      int64    // remove the segment with this offset when ops is 0; -1 none
-	mutantState      mutantState
+	mutant           mutantREP01
 
 	pause             writePause
 	waiting           waiterList // appended, but not covered by the high watermark
@@ -83,9 +82,9 @@ type Partition struct {
 
 // New returns the replica of a partition on the broker self. The log must be open before
 // the first Apply.
-func New(env Env, tp view.TP, self int32, log *plog.Log, mutant string) *Partition {
+func New(env Env, tp view.TP, self int32, log *plog.Log) *Partition {
 	p := &Partition{
-		env: env, h: env.Host(), tp: tp, self: self, log: log, mutant: mutant,
+		env: env, h: env.Host(), tp: tp, self: self, log: log,
 		leaderID: -1, leaderEpoch: -1, partitionEpoch: -1, refetchFrom: -1,
 	}
 	p.siteShort = p.h.Site("fetch.short")
@@ -107,7 +106,6 @@ func (p *Partition) Opened(clean bool, hw int64) {
 	p.hw = min(max(hw, p.log.Start()), p.log.End())
 	p.log.Committed(p.hw)
 	p.start, p.stable = p.log.Start(), p.hw
-	p.bugLOG11Note()
 	if p.h.Observed() {
 		p.h.Emit(view.LogOpened{
 			TP: p.tp, Volume: int32(p.log.Volume()), Start: p.log.Start(), End: p.log.End(), HW: p.hw, Clean: clean,
@@ -159,12 +157,6 @@ func (p *Partition) ISR() []int32 { return p.isr.committed }
 // not the leader.
 func (p *Partition) MaximalISR() []int32 {
 	return append([]int32(nil), p.isr.maximal()...)
-}
-
-// underMinISR reports whether the ISR of this leader is smaller than the effective
-// min.insync.replicas.
-func (p *Partition) underMinISR() bool {
-	return p.role == RoleLeader && len(p.isr.committed) < p.minISR()
 }
 
 // MarkOffline is called when the volume of this partition has failed. Every waiting

@@ -16,7 +16,7 @@ func (p *Partition) preferred(a *FetchArgs) int32 {
 	var best *follower
 	for i := range p.followers {
 		f := &p.followers[i]
-		if (slices.Contains(p.isr.committed, f.id) || p.bugSynV17()) && f.logStart <= a.Offset && a.Offset <= f.leo &&
+		if slices.Contains(p.isr.committed, f.id) && f.logStart <= a.Offset && a.Offset <= f.leo &&
 			p.env.Rack(f.id) == a.Rack && (best == nil || f.ahead(best)) {
 			best = f
 		}

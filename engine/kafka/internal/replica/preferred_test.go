@@ -15,7 +15,7 @@ func fromRack(rack string, offset int64) FetchArgs {
 
 // The rules of findPreferredReadReplica and RackAwareReplicaSelector.
 func TestLeaderReturnsThePreferredReplica(t *testing.T) {
-	c := newCluster(t, 1, 4, "")
+	c := newCluster(t, 1, 4)
 	c.racks = map[int32]string{1: "a", 2: "b", 3: "b", 4: "c"}
 	c.solo = 1
 	c.elect(1)
@@ -48,7 +48,7 @@ func TestLeaderReturnsThePreferredReplica(t *testing.T) {
 }
 
 func TestFollowerServesRecordsBelowItsHighWatermark(t *testing.T) {
-	c := trio(t, "")
+	c := trio(t)
 	c.ack(t, c.leader(), "first")
 	c.w.Run(clock.Second)
 	c.cut = map[[2]int32]bool{{1, 3}: true, {3, 1}: true} // the high watermark does not change

@@ -32,7 +32,6 @@ func (p *Partition) produce(w *ProduceWaiter, data []byte, acks int16) {
 	w.Code, w.Refusal, w.Base, w.AppendTimeMs = 0, nil, -1, -1
 	w.batch = view.Batch{Base: -1, Last: -1}
 	if code := p.checkProduce(acks); code != 0 {
-		p.bugIDM04(code, data)
 		p.rejectProduce(w, code)
 		return
 	}
@@ -54,7 +53,6 @@ func (p *Partition) produce(w *ProduceWaiter, data []byte, acks int16) {
 		w.state = waiterAppending
 		w.Base, w.need, w.AppendTimeMs = res.Base, res.Last+1, res.AppendTimeMs
 		p.ops++
-		p.bugREP25Note(acks, w.need)
 		p.finish()
 	}
 }
@@ -69,7 +67,7 @@ func (p *Partition) checkProduce(acks int16) int16 {
 	case p.role != RoleLeader || p.pending != nil:
 		p.h.Probe("replica.produce.not-leader")
 		return codeNotLeader
-	case acks == acksAll && len(p.isr.committed) < p.minISR() && !p.bugREP21(), p.bugSynR4(acks):
+	case acks == acksAll && len(p.isr.committed) < p.minISR():
 		p.h.Probe("replica.produce.too-few")
 		return codeNotEnoughReplicas
 	}
@@ -177,7 +175,7 @@ func (p *Partition) completeOrWaitForHW(w *ProduceWaiter) {
 // coveredResult is the result of an acks=all produce that the high watermark covers
 // (Partition.checkEnoughReplicasReachOffset).
 func (p *Partition) coveredResult() int16 {
-	if len(p.isr.maximal()) < p.minISR() && !p.bugREP21After() {
+	if len(p.isr.maximal()) < p.minISR() {
 		p.h.Probe("replica.produce.too-few-after")
 		return codeNotEnoughReplicasAfterAppend
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 func TestAcksOneCompletesAfterTheLocalAppend(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	s := c.leader().produce(c.batch("a", 2), 1)
 	s.wantOpen(t)
 	if end := c.leader().p.Log().End(); end != 0 {
@@ -30,7 +30,7 @@ func TestAcksOneCompletesAfterTheLocalAppend(t *testing.T) {
 }
 
 func TestAcksAllWaitsForTheHighWatermark(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	s := c.leader().produce(c.batch("a", 2), -1)
 	c.w.Run(clock.Millisecond)
 	s.wantOpen(t)
@@ -49,7 +49,7 @@ func TestAcksAllWaitsForTheHighWatermark(t *testing.T) {
 }
 
 func TestProduceIsRejectedBeforeTheAppend(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	p := c.leader().p
 	c.leader().produce(c.batch("a", 1), 2).want(t, codeInvalidRequiredAcks, -1)
 	c.setISR(1)
@@ -67,7 +67,7 @@ func TestProduceIsRejectedBeforeTheAppend(t *testing.T) {
 }
 
 func TestMinISRIsNeverMoreThanThereAreReplicas(t *testing.T) {
-	c := newCluster(t, 1, 1, "")
+	c := newCluster(t, 1, 1)
 	c.elect(1)
 	c.w.Run(clock.Millisecond)
 	s := c.leader().produce(c.batch("a", 1), -1) // min.insync.replicas is 2
@@ -76,7 +76,7 @@ func TestMinISRIsNeverMoreThanThereAreReplicas(t *testing.T) {
 }
 
 func TestHighWatermarkStopsBelowMinISR(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	s := c.leader().produce(c.batch("a", 1), -1)
 	c.w.Run(clock.Millisecond)
 	c.setISR(1)
@@ -92,7 +92,7 @@ func TestHighWatermarkStopsBelowMinISR(t *testing.T) {
 }
 
 func TestRaisedMinISRFailsAfterTheAppend(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	c.setISR(1, 2)
 	s := c.leader().produce(c.batch("a", 1), -1)
 	c.w.Run(clock.Millisecond)
@@ -108,7 +108,7 @@ func TestRaisedMinISRFailsAfterTheAppend(t *testing.T) {
 }
 
 func TestDuplicateGetsTheResultOfItsOriginal(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	first := n.produce(c.idem("a", 7, 0), -1)
 	flying := n.produce(c.idem("a", 7, 0), -1) // the original is still being appended
@@ -142,7 +142,7 @@ func TestDuplicateGetsTheResultOfItsOriginal(t *testing.T) {
 }
 
 func TestLosingLeadershipFailsEveryWaitingProduce(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	waiting := n.produce(c.batch("a", 1), -1)
 	c.w.Run(clock.Millisecond)
@@ -170,7 +170,7 @@ func TestLosingLeadershipFailsEveryWaitingProduce(t *testing.T) {
 }
 
 func TestWaitingProduceSurvivesANewEpochOfTheSameLeader(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	s := c.leader().produce(c.batch("a", 1), -1)
 	c.w.Run(clock.Millisecond)
 	c.elect(1)
@@ -182,7 +182,7 @@ func TestWaitingProduceSurvivesANewEpochOfTheSameLeader(t *testing.T) {
 }
 
 func TestFailedAppendTakesThePartitionOffline(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	waiting := n.produce(c.batch("a", 1), -1)
 	c.w.Run(clock.Millisecond)
@@ -201,7 +201,7 @@ func TestFailedAppendTakesThePartitionOffline(t *testing.T) {
 }
 
 func TestDoneMayProduceAgain(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	var second *sent
 	first := &sent{}
@@ -218,7 +218,7 @@ func TestDoneMayProduceAgain(t *testing.T) {
 }
 
 func TestWaitersCompleteInOffsetOrder(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	var order []int64
 	for i := range 5 {

@@ -127,9 +127,9 @@ func (j *recordChecker) observe(n *node, f engine.Fact) {
 
 // chaos runs one random schedule of produces, elections from the ISR, kills,
 // broken links and slow links. Then it heals the cluster and returns the checker.
-func chaos(t testing.TB, seed uint64, mut string) *recordChecker {
+func chaos(t testing.TB, seed uint64) *recordChecker {
 	disk := simdisk.Cost{Jitter: 2 * clock.Millisecond}
-	c := newClusterOn(t, simdisk.Climate{Write: disk, Read: disk, Sync: disk, Name: disk}, seed, 3, mut)
+	c := newClusterOn(t, simdisk.Climate{Write: disk, Read: disk, Sync: disk, Name: disk}, seed, 3)
 	j := &recordChecker{t: t, seed: seed, owner: map[[2]int64]view.Batch{}, trueAt: map[int64]view.Batch{}, acked: map[int64]view.Batch{}}
 	rnd := engine.NewStream(seed, "chaos")
 	base := clock.Duration(rnd.Between(20, 20_000)) * clock.Microsecond
@@ -349,7 +349,7 @@ func (j *recordChecker) end(c *cluster) {
 func TestAcknowledgedRecordsSurviveCleanElections(t *testing.T) {
 	seeds, acked := sweep.Seeds(t, 0, 60), 0
 	for _, seed := range seeds {
-		j := chaos(t, seed, "")
+		j := chaos(t, seed)
 		if j.failed != "" {
 			t.Fatalf("seed %d: %s", seed, j.failed)
 		}

@@ -76,12 +76,11 @@ func withRecords(base int64, epoch int32, bad bool) kmsg.FetchResponseTopicParti
 }
 
 // followThree returns a fetcher of node 1 for three partitions that node 2 leads.
-func followThree(t *testing.T, mut string) (*cluster, *Fetcher, []*Partition, *script) {
-	c := newCluster(t, 1, 2, "")
+func followThree(t *testing.T) (*cluster, *Fetcher, []*Partition, *script) {
+	c := newCluster(t, 1, 2)
 	n := c.node(1)
 	s := &script{}
 	cfg := DefaultFetcherConfig()
-	cfg.Mutant = mut
 	f := NewFetcher(n, 1, 2, s, cfg)
 	var parts []*Partition
 	for i := range int32(3) {
@@ -90,7 +89,7 @@ func followThree(t *testing.T, mut string) (*cluster, *Fetcher, []*Partition, *s
 		opened := false
 		log.Open(plog.Known{}, func(err error) { opened = err == nil })
 		c.w.Until("log open", clock.Minute, func() bool { return opened })
-		p := New(n, tp, 1, log, mut)
+		p := New(n, tp, 1, log)
 		p.Apply(Registration{Leader: 2, LeaderEpoch: 5, PartitionEpoch: 1, Replicas: []int32{1, 2}, ISR: []int32{1, 2}})
 		parts = append(parts, p)
 	}
@@ -102,7 +101,7 @@ func followThree(t *testing.T, mut string) (*cluster, *Fetcher, []*Partition, *s
 }
 
 func TestPartitionsAddedTogetherShareARequest(t *testing.T) {
-	_, f, _, s := followThree(t, "")
+	_, f, _, s := followThree(t)
 	if len(s.fetches) != 1 || f.Len() != 3 {
 		t.Fatalf("%d requests for %d partitions", len(s.fetches), f.Len())
 	}
@@ -121,7 +120,7 @@ func TestPartitionsAddedTogetherShareARequest(t *testing.T) {
 }
 
 func TestARoundEndsWithItsLastAppend(t *testing.T) {
-	c, _, parts, s := followThree(t, "")
+	c, _, parts, s := followThree(t)
 	hw := withRecords(0, 5, false)
 	hw.HighWatermark = 1
 	s.answer(map[int32]kmsg.FetchResponseTopicPartition{0: hw, 2: withRecords(0, 4, false)})
@@ -150,7 +149,7 @@ func TestARoundEndsWithItsLastAppend(t *testing.T) {
 }
 
 func TestOneCorruptPartitionDoesNotDelayTheOthers(t *testing.T) {
-	c, f, parts, s := followThree(t, "")
+	c, f, parts, s := followThree(t)
 	s.answer(map[int32]kmsg.FetchResponseTopicPartition{0: withRecords(0, 5, true), 1: withRecords(0, 5, false)})
 	c.w.Run(clock.Millisecond)
 	if n := numAsked(s); n != 2 {
@@ -177,7 +176,7 @@ func numAsked(s *script) int {
 }
 
 func TestAFailedRequestDelaysAllPartitions(t *testing.T) {
-	c, _, _, s := followThree(t, "")
+	c, _, _, s := followThree(t)
 	done := s.done
 	s.done = nil
 	done(nil, nil, errLink)
@@ -192,7 +191,7 @@ func TestAFailedRequestDelaysAllPartitions(t *testing.T) {
 }
 
 func TestResponsesAfterRemoveAndCloseAreIgnored(t *testing.T) {
-	c, f, parts, s := followThree(t, "")
+	c, f, parts, s := followThree(t)
 	f.Remove(parts[0])
 	f.Add(parts[1]) // it starts again: responses to earlier requests are obsolete
 	s.answer(map[int32]kmsg.FetchResponseTopicPartition{
@@ -211,7 +210,7 @@ func TestResponsesAfterRemoveAndCloseAreIgnored(t *testing.T) {
 }
 
 func TestAFailedDiskTakesItsPartitionOutOfTheFetcher(t *testing.T) {
-	c, _, parts, s := followThree(t, "")
+	c, _, parts, s := followThree(t)
 	c.w.FailDisk(1, 0, simdisk.FailAppend, 0, -1)
 	s.answer(map[int32]kmsg.FetchResponseTopicPartition{0: withRecords(0, 5, false)})
 	c.w.Run(clock.Millisecond)
@@ -222,7 +221,7 @@ func TestAFailedDiskTakesItsPartitionOutOfTheFetcher(t *testing.T) {
 
 // A fetch without the partition would wait at the leader, whose log start offset can move again meanwhile.
 func TestTheNextFetchIncludesAPartitionThatWasOutOfRange(t *testing.T) {
-	c, _, _, s := followThree(t, "")
+	c, _, _, s := followThree(t)
 	s.answer(map[int32]kmsg.FetchResponseTopicPartition{1: {ErrorCode: codeOutOfRange}})
 	for _, offset := range []int64{120, 100} { // the latest and the earliest
 		c.w.Run(clock.Millisecond)

@@ -8,8 +8,8 @@ import (
 
 // soloLeader returns a cluster in which node 1 leads in epoch 1, and the test
 // plays the followers 2 and 3.
-func soloLeader(t testing.TB, mut string) *cluster {
-	c := newCluster(t, 1, 3, mut)
+func soloLeader(t testing.TB) *cluster {
+	c := newCluster(t, 1, 3)
 	c.solo = 1
 	c.elect(1)
 	c.w.Run(clock.Millisecond)

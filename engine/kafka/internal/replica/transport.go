@@ -26,7 +26,6 @@ type FetcherConfig struct {
 	PartitionMaxBytes int32          // replica.fetch.max.bytes
 	Backoff           clock.Duration // replica.fetch.backoff.ms
 	FirstBackoff      clock.Duration // if set, the backoffs of a partition double from this one to Backoff
-	Mutant            string
 }
 
 // DefaultFetcherConfig returns Kafka's defaults.

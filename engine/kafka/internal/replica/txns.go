@@ -30,9 +30,7 @@ func (p *Partition) WriteMarker(w *ProduceWaiter, m Marker) {
 	b.SetControl()
 	b.AddEndTxn(p.h.WallMs(), record.EndTxn{Commit: m.Commit, CoordinatorEpoch: m.CoordinatorEpoch})
 	w.op.Origin, w.op.TransactionVersion = plog.OriginCoordinator, m.TransactionVersion
-	if !p.bugTXN20(w, m) {
-		p.produce(w, b.Batch(), acksAll)
-	}
+	p.produce(w, b.Batch(), acksAll)
 }
 
 // LSO is the last stable offset. All records below it are committed, and so are the results

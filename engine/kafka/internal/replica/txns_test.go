@@ -49,7 +49,7 @@ func (c *cluster) follow() {
 }
 
 func TestReadCommittedConsumersWaitForTheMarker(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	n.produce(c.batch("a", 1), 1)
 	n.produce(c.txn(7, 0, 0, 2), 1)
@@ -99,7 +99,7 @@ func TestReadCommittedConsumersWaitForTheMarker(t *testing.T) {
 }
 
 func TestLatestOffsetIsTheLastStableOne(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	n.produce(c.batch("a", 1), 1)
 	n.produce(c.txn(7, 0, 0, 2), 1)
@@ -114,7 +114,7 @@ func TestLatestOffsetIsTheLastStableOne(t *testing.T) {
 }
 
 func TestMarkersAreFencedAndRepeated(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	n.produce(c.txn(7, 4, 0, 1), 1)
 	first := Marker{ProducerID: 7, ProducerEpoch: 5, CoordinatorEpoch: 3, Commit: true, TransactionVersion: 2}
@@ -136,7 +136,7 @@ func TestMarkersAreFencedAndRepeated(t *testing.T) {
 }
 
 func TestCoordinatorsWriteForProducers(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	var answered int
 	w := &ProduceWaiter{Done: func(*ProduceWaiter) { answered++ }}
@@ -153,7 +153,7 @@ func TestCoordinatorsWriteForProducers(t *testing.T) {
 }
 
 func TestVerificationDetectsConcurrentMarkers(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	cfg := n.log.Config()
 	cfg.VerifyTransactions = true
@@ -202,7 +202,7 @@ func TestVerificationDetectsConcurrentMarkers(t *testing.T) {
 // Retention may remove the first records of an open transaction. The fact about the new
 // log start must come before the one about the last stable offset.
 func TestTheLogStartMovesBeforeTheLastStableOffset(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.leader()
 	n.produce(c.txn(7, 0, 0, 3), 1)
 	n.produce(c.batch("a", 1), 1)

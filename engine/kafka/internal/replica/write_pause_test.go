@@ -10,7 +10,7 @@ import (
 // A replica whose start offset was lost in a crash continues with a copy that has the true one.
 // The high watermark of the replica rises to it.
 func TestACopyThatStartsAboveTheHighWatermark(t *testing.T) {
-	c := soloLeader(t, "")
+	c := soloLeader(t)
 	n := c.node(1)
 	for range 5 {
 		n.produce(c.batch("a", 1), 1)

@@ -122,7 +122,6 @@ func (w *window) acknowledge(acks []Ack, settings *Settings, now clock.Instant) 
 					s.expires = now.Add(settings.LockDuration)
 				} else {
 					changes = append(changes, s.begin(kind, settings))
-					w.bugSHR04(s)
 				}
 			})
 		})
@@ -145,9 +144,6 @@ func (w *window) releaseAll(member string, settings *Settings) (changes []change
 func (w *window) settle(changes []change, stored bool) {
 	for _, c := range changes {
 		w.update(c.First, c.Last, func(s *span) {
-			if w.bugSHR04Written(s, c) {
-				return
-			}
 			if s.storing = false; stored {
 				s.Status = s.becomes
 			}
@@ -160,7 +156,7 @@ func (w *window) settle(changes []change, stored bool) {
 func (w *window) expire(now clock.Instant, settings *Settings) (changes []change) {
 	for i := range w.spans {
 		if s := &w.spans[i]; s.locked() && s.expires <= now {
-			c := w.bugSynS4(s.outcome(Release, settings))
+			c := s.outcome(Release, settings)
 			s.Status, changes = c.Status, append(changes, c)
 		}
 	}

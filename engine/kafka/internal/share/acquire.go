@@ -42,9 +42,8 @@ func (a *acquisition) run(from int64) []state.Batch {
 	}
 	if a.room = min(a.MaxRecords, a.settings.MaxLocks-(w.end-w.start)); a.room <= 0 {
 		// A full window does not grow. The read may end before the window does (KAFKA-19808).
-		a.room, last = a.MaxRecords, a.bugSHR03(min(last, w.end-1))
+		a.room, last = a.MaxRecords, min(last, w.end-1)
 	}
-	a.bugSHR02(first)
 	for at := max(first, w.start); at <= last && a.room > 0; { // the start may be inside a batch (KAFKA-19954)
 		if at == w.end {
 			at = a.takeNew(at, last)
@@ -90,7 +89,7 @@ func (a *acquisition) takeNew(first, last int64) int64 {
 	}
 	a.w.extend(last)
 	a.w.update(first, last, func(s *span) { s.unit = unit{first, last - first + 1} })
-	if a.Strict && !a.bugSynS7(last > wanted) {
+	if a.Strict {
 		last = min(last, wanted)
 	}
 	a.taken = append(a.taken, a.lock(first, last))
@@ -146,7 +145,7 @@ func (a *acquisition) batchAt(offset int64) int {
 // withoutAborted archives the acquired records of aborted transactions, and returns the others. Markers stay
 // acquired: consumers acknowledge them as gaps.
 func (a *acquisition) withoutAborted() (kept []state.Batch) {
-	if len(a.aborted) == 0 || a.bugSynS6() {
+	if len(a.aborted) == 0 {
 		return a.taken
 	}
 	for _, rest := range a.taken {

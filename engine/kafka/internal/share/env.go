@@ -45,6 +45,4 @@ type Settings struct {
 
 	DeadLetterTopic string // errors.deadletterqueue.topic.name; empty: none
 	CopyRecords     bool   // errors.deadletterqueue.copy.record.enable
-
-	Mutant string // name in package mutant; empty for correct behaviour
 }

@@ -93,8 +93,6 @@ func (p *partition) load(s state.State) {
 		return
 	}
 	p.loaded, p.stateEpoch = true, s.StateEpoch
-	p.window.mutantState = mutantState{id: p.group.settings().Mutant, host: p.env}
-	p.window.bugSHR01()
 	var stored []change
 	for _, b := range s.Batches { // the cause of a dead letter is not stored, so Kafka guesses it, too
 		stored = append(stored, change{b, b.Deliveries < p.group.settings().DeliveryLimit})
@@ -200,7 +198,7 @@ func (p *partition) locate(offset int64, maxBytes int, minOne bool) replica.Fetc
 // acquire acquires records that locate has found in this event. It returns them, and the batches that contain them.
 func (p *partition) acquire(member string, limits Limits, from int64, r *replica.FetchResult) ([]state.Batch, frame.Region) {
 	s := p.group.settings()
-	a := acquisition{Limits: limits, w: &p.window, settings: s, member: member, expires: p.env.Now().Add(p.window.bugSynS3(s.LockDuration)), aborted: r.Aborted}
+	a := acquisition{Limits: limits, w: &p.window, settings: s, member: member, expires: p.env.Now().Add(s.LockDuration), aborted: r.Aborted}
 	a.batches = p.replica.Log().Places(r.Slice, max(p.window.end, r.Slice.Base)+min(limits.MaxRecords, s.MaxLocks))
 	got := a.run(from)
 	if p.changed(); len(got) == 0 {
@@ -232,8 +230,6 @@ func (p *partition) settle(changes []change, member string, released view.ShareC
 		if p.window.settle(changes, r.Code == 0); r.Code == 0 {
 			p.reportChanges(changes, member, released)
 			p.letters.add(changes)
-		} else {
-			p.window.bugSHR05(changes, p.env.Now(), p.group.settings())
 		}
 		done(r)
 	})
@@ -261,9 +257,6 @@ func (p *partition) store(changes []change, done func(state.Result)) {
 	}
 	p.writes++
 	p.group.m.store.Write(p.key(), s, func(r state.Result) {
-		if p.bugSHR07() {
-			return
-		}
 		p.writes--
 		if r.Code = clientCode(r.Code); r.Code != 0 {
 			p.env.Logf(engine.Info, "share partition %q: cannot write its state: %s", p.key(), r.Message)

@@ -14,8 +14,6 @@ import (
 type window struct {
 	start, end int64  // end is the offset after the last span
 	spans      []span // sorted, without gaps
-
-	mutantState mutantState
 }
 
 // span is a range of offsets with one state.
@@ -127,9 +125,6 @@ func (w *window) dropBelow(offset int64) {
 
 // next returns the offset from which the next fetch reads. ok is false if the window is full.
 func (w *window) next(maxLocks int64) (offset int64, ok bool) {
-	if w.bugSHR07Blocks() {
-		return w.end, false
-	}
 	if s := w.find(w.start, w.end, func(s *span) bool { return s.Status == state.Available }); s != nil {
 		return s.First, true
 	}
@@ -140,7 +135,7 @@ func (w *window) next(maxLocks int64) (offset int64, ok bool) {
 func (w *window) complete() int32 {
 	var n int64
 	for i := range w.spans {
-		if s := &w.spans[i]; s.Status.Final() || s.storing && s.becomes.Final() && !w.bugSynS8(s) {
+		if s := &w.spans[i]; s.Status.Final() || s.storing && s.becomes.Final() {
 			n += size(s.Batch)
 		}
 	}

@@ -26,7 +26,6 @@ type Settings struct {
 	UpdatesPerSnapshot int            // snapshot.update.records.per.snapshot
 	PruneInterval      clock.Duration // state.topic.prune.interval.ms
 	ColdInterval       clock.Duration // cold.partition.snapshot.interval.ms
-	Mutant             string         // name in package mutant; empty for correct behaviour
 }
 
 // Coordinator is the share coordinator of one partition of __share_group_state (ShareCoordinatorShard).
@@ -186,7 +185,7 @@ func (c *Coordinator) decide(op *Op) (State, []coord.Record) {
 		s.StateEpoch, s.LeaderEpoch = e.StateEpoch, e.LeaderEpoch
 		s.keepProgress(&e.State)
 		return State{}, c.change(e, s)
-	case op.API == kmsg.ReadShareGroupState && op.LeaderEpoch > e.fence && !c.bugSHR06(e, op.LeaderEpoch):
+	case op.API == kmsg.ReadShareGroupState && op.LeaderEpoch > e.fence:
 		// The next coordinator must reject the old leader, too (KAFKA-17796).
 		s := e.State
 		s.LeaderEpoch, s.Batches = op.LeaderEpoch, nil
@@ -198,7 +197,7 @@ func (c *Coordinator) decide(op *Op) (State, []coord.Record) {
 // change returns the record for a change: an update, or a snapshot after many updates.
 func (c *Coordinator) change(e *entry, s State) []coord.Record {
 	if e.updates >= c.settings.UpdatesPerSnapshot {
-		s.Batches = Combine(s.StartOffset, c.bugSynS5(e.Batches), s.Batches)
+		s.Batches = Combine(s.StartOffset, e.Batches, s.Batches)
 		return c.snapshot(e.key, s, c.env.WallMs())
 	}
 	s.Batches = Combine(s.StartOffset, s.Batches)
