@@ -42,6 +42,10 @@ func upgradeCases() (list []upgradeCase) {
 	return list
 }
 
+// staleCommit accepts another bug of the service, which f086df7b didn't check. A run that loses records by the accepted reset goes on,
+// and shows it.
+const staleCommit = "- {accepted: known, kind: avoidable-duplicates, subject: stale-commit, service: app}"
+
 func TestABaselineOutlastsAnUpgradeAndFailsASecondBug(t *testing.T) {
 	cases := upgradeCases()
 	detect.Rows(t, xslices.Map(cases, func(c upgradeCase) string { return c.release + "-" + c.name }), func(t *testing.T, i int) bool {
@@ -60,6 +64,9 @@ func TestABaselineOutlastsAnUpgradeAndFailsASecondBug(t *testing.T) {
 			example.Must(example.Shell(t, dir, "simrun accept simrun-try known"))
 		} else {
 			example.Must(0, os.Rename(filepath.Join(dir, c.release, c.name+".yaml"), filepath.Join(dir, "trial-mistakes.yaml")))
+		}
+		if c.release == "f086df7b" && c.name == "latest" {
+			example.Must(example.Shell(t, dir, "echo '"+staleCommit+"' >>trial-mistakes.yaml"))
 		}
 		want("pass", c.bug, "--artifacts ''")
 		if want("fail", c.bug+" "+c.second, "--artifacts ''").FoundBy() == "" {
