@@ -52,7 +52,7 @@ func TestFailureKindIsRuleAndSituation(t *testing.T) {
 	}
 	said := checks.Violation{Rule: "W13"}
 	said.Say("n%d truncated %s from %d to %d", 2, "orders", 235, 214)
-	if got := FailureKind(&run.Result{Violations: []checks.Violation{said}}); got != "W13 # truncated # from # to #" { // as stored hunts have it
+	if got := explore.FailureKind(&run.Result{Violations: []checks.Violation{said}}); got != "W13 # truncated # from # to #" { // as stored hunts have it
 		t.Errorf("a checker's violation has the kind %q", got)
 	}
 	for _, c := range []struct {
