@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"trial/internal/data/xslices"
 )
 
 // Lines returns the text report. A short one has one warning for each cause, and details only for the worst one of a strict failure.
@@ -57,6 +59,11 @@ func (l Lines) Text(layout Layout) string {
 		b.WriteString(text + "\n")
 	}
 	return b.String()
+}
+
+// Strings returns each line in the plain layout.
+func (l Lines) Strings() []string {
+	return xslices.Map(l, func(line Line) string { return Lines{line}.String() })
 }
 
 // String returns the lines in the plain layout, without the last line break.

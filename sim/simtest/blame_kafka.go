@@ -7,20 +7,21 @@ import (
 	"trial/engine/kafka/weakness"
 	"trial/internal/data/xslices"
 	"trial/sim/internal/testrun"
+	"trial/sim/report"
 	"trial/sim/service/promise"
 )
 
 // stalledBy ends the function after a wait that a weakness has kept from ending.
 func (c *Cluster) stalledBy(w *promise.Weakness, headline string) {
 	where := c.where()
-	key, text := testrun.KeyWith(w, where), where+": "+headline+" ["+w.Name()+"]"+promise.Labelled("cause", w.Cause())+promise.Labelled("fix", w.Helps())
+	key, why := testrun.KeyWith(w, where), report.Failure{Cause: w.Cause(), Should: w.Helps()}.Lines().Strings()
 	c.mu.Lock()
 	e := testrun.OwnMistake(where, c.log.Script.Tally)
 	e.Known = string(w.Kind)
 	c.noteMistake(key, e)
-	c.noteBrief(text, testrun.Brief{Codes: []string{e.Known}, Weakness: w})
 	c.mu.Unlock()
-	c.failed(testrun.Failure{Key: key, At: c.now(), Text: text})
+	c.failed(testrun.Failure{Key: key, At: c.now(), Text: indented([]string{where + ": " + headline + " [" + w.Name() + "]"}, why),
+		Pointers: why, Codes: []string{e.Known}, Weakness: w})
 	c.stop()
 }
 
@@ -65,7 +66,7 @@ func (g *GroupConsumer) withheld(c *Cluster) *promise.Weakness {
 func (c *Cluster) noteWeaknesses(all []checks.Weakness) {
 	affecting := promise.AffectingClients(all)
 	c.seen.Weaknesses = xslices.Union(xslices.Map(affecting, func(w checks.Weakness) weakness.Kind { return w.Kind }))
-	if len(affecting) > 0 && c.log.HasOwnFailure() && c.seen.Briefs[c.log.Fails[0].Text].Told == nil {
+	if len(affecting) > 0 && c.log.HasOwnFailure() && c.log.Fails[0].Told == nil {
 		c.line("%s", promise.Unrelated(affecting))
 	}
 }

@@ -230,7 +230,7 @@ func (c *Cluster) reportViolation(title string, found *promise.Failure) {
 	if c.found == nil && found.Record.Topic != "" {
 		c.found = found
 	}
-	code := ""
+	var code report.Lines
 	if found.Weakness == nil {
 		code = c.codeOf(found)
 	}

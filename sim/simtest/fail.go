@@ -68,7 +68,7 @@ func (c *Cluster) fail(where, format string, args ...any) {
 
 func (c *Cluster) failed(f testrun.Failure) {
 	c.failIfOver(f.Text)
-	c.note(testrun.Note{Kind: testrun.NoteFail, At: f.At, Key: f.Key, Text: f.Text})
+	c.note(testrun.Note{Kind: testrun.NoteFail, At: f.At, Failure: &f})
 }
 
 // failIfOver fails the test itself if the run already has its outcome, which nothing can change any more.

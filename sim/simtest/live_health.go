@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"trial/sim/report"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 )
@@ -31,7 +32,7 @@ func (c *live) checkHealth() {
 	}
 	if f, _ := r.Health(acked[0].At, until); f != nil {
 		c.broke(f.Key(), "the health of "+f.Service, f)
-		c.violate(f.Key(), "", f, promise.Labelled("note", promise.HealthRule+". To allow them, set Config.AllowCrashLoops"))
+		c.violate(f.Key(), "", f, report.Lines{{Label: "note", Text: promise.HealthRule + ". To allow them, set Config.AllowCrashLoops"}})
 	}
 }
 

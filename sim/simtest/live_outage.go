@@ -165,7 +165,7 @@ func (c *live) reviewOutage(b *promise.Check) {
 		c.noteStandstill(standstill)
 		if f != nil {
 			c.brokeAt(outage.At(), f.Key()+" "+c.where(), b.Title, f)
-			c.violate(f.Key()+" "+c.where(), c.where()+": ", f, "")
+			c.violate(f.Key()+" "+c.where(), c.where()+": ", f, nil)
 			return
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"trial/sim/internal/testrun"
+	"trial/sim/report"
 	"trial/sim/service/goprogram"
 	"trial/sim/service/promise"
 )
@@ -20,12 +21,12 @@ func (c *live) askForBuild(err error) {
 
 // codeOf returns the lines of a report about the code of the Go packages, which may correct the cause of a failure.
 // The caller owns the simulation.
-func (c *Cluster) codeOf(f *promise.Failure) (text string) {
+func (c *Cluster) codeOf(f *promise.Failure) (l report.Lines) {
 	_, crashes := c.exits()
 	for _, s := range c.hosted() {
 		if p, ok := s.(goprogram.Holder); ok {
-			text += goprogram.Explain(p, f, c.saw, crashes)
+			l = append(l, goprogram.Explain(p, f, c.saw, crashes)...)
 		}
 	}
-	return text
+	return l
 }

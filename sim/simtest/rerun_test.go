@@ -45,11 +45,11 @@ func killedAfterItsCommit(retries bool) func(*Cluster) error {
 func TestARerunWithoutTheKillSettlesTheCause(t *testing.T) {
 	for _, retries := range []bool{true, false} {
 		r, a, first := try(t, Config{Topics: orders, Brokers: 1, Faults: NoFaults}, killedAfterItsCommit(retries))
-		if !first.FirstLoss.NeedsRerun() || first.Told.CauseCode != "" {
+		if !first.FirstLoss.NeedsRerun() || first.Fails[0].Told.CauseCode != "" {
 			t.Fatalf("one run cannot show the cause: %v", first.Fails)
 		}
 		o := r.Explained(a, first, func(a testrun.Attempt) testrun.Outcome { return r.Repeat(a, "") })
-		if isEarly := o.Told.CauseCode == "commit-before-work"; isEarly != retries {
+		if isEarly := o.Fails[0].Told.CauseCode == "commit-before-work"; isEarly != retries {
 			t.Errorf("with retries=%v: %v", retries, o.Fails)
 		}
 		if key := o.Key(); !slices.EqualFunc(o.Mistakes[key], first.Mistakes[key], func(x, y baseline.Entry) bool { return x.ID() == y.ID() }) {

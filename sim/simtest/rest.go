@@ -49,7 +49,7 @@ func (c *Cluster) rests(kind promise.Kind) {
 			if c.saw.BlameKafka(f); f.Weakness != nil {
 				c.broke(string(kind)+" "+where, string(kind), f)
 			}
-			c.violate(string(kind)+" "+where, where+": ", f, "")
+			c.violate(string(kind)+" "+where, where+": ", f, nil)
 		}
 		return f != nil
 	}

@@ -206,7 +206,7 @@ func (s *situation) checkReplicas() {
 	defer c.own()()
 	if f := s.replicas.Dead(began, c.Now()); f != nil {
 		c.broke(f.Key(), "the membership of "+f.Replica, f)
-		c.violate(f.Key(), "", f, "")
+		c.violate(f.Key(), "", f, nil)
 	}
 }
 

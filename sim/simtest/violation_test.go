@@ -85,10 +85,10 @@ func (v violation) check(t *testing.T, o testrun.Outcome, f *promise.Failure) {
 	case v == violation{}:
 		says(t, o, "")
 		return
-	case o.Told == nil:
+	case o.Key() == "" || o.Fails[0].Told == nil:
 		t.Fatalf("no guarantee was violated: %v", o.Fails)
 	case f == nil: // it concerns no single record
-		f = &promise.Failure{Kind: promise.Symptom(o.Told.Kind), Code: o.Told.CauseCode}
+		f = &promise.Failure{Kind: promise.Symptom(o.Fails[0].Told.Kind), Code: o.Fails[0].Told.CauseCode}
 	}
 	text := o.Fails[0].Text
 	if isZeroOr(v.kind, f.Kind) && isZeroOr(v.record, f.Record.Place()) && isZeroOr(v.affected, f.Affected) &&

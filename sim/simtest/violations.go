@@ -10,55 +10,49 @@ import (
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
 	"trial/sim/internal/usercode"
+	"trial/sim/report"
 	"trial/sim/service/baseline"
-	"trial/sim/service/causes"
 	"trial/sim/service/overview"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
 )
 
 // violate fails the run with a violated guarantee. place precedes the headline, and code has the lines that explain the program's part.
-func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
+func (c *Cluster) violate(key, place string, f *promise.Failure, code report.Lines) {
+	key = testrun.KeyWith(f.Weakness, key)
 	c.mu.Lock()
-	planned := c.log.Script.Story.Planned()
-	c.mu.Unlock()
-	if len(planned) <= promise.MostNeeded { // the report lists more of them below the timeline
+	if planned := c.log.Script.Story.Planned(); len(planned) <= promise.MostNeeded { // the report lists more of them below the timeline
 		f.TellNeeded(planned)
 	}
-	head := place + f.Title() + promise.Labelled("expected", f.Expected) + promise.Labelled("actual", f.Actual) +
-		promise.Labelled("cause", f.Reason) + promise.Labelled("fix", f.Advice.Text) + code
-	text, told := head+f.Story.Details(), new(overview.StoryOf(f))
-	lines := slices.Concat([]string{head}, f.Brief(), c.stalledGoroutines(f))
-	c.mu.Lock()
-	key = testrun.KeyWith(f.Weakness, key)
-	c.noteBrief(text, testrun.Brief{Text: strings.Join(lines, "\n  "), Faults: f.Faults(), TellsLoss: f.Code == causes.Acks1, Told: told, Codes: f.Codes(), Weakness: f.Weakness})
 	if c.log.PlaceOf(key) == 0 {
-		c.seen.Told, c.seen.FirstLoss = told, f.FirstLoss()
+		c.seen.FirstLoss = f.FirstLoss()
 	}
 	c.mu.Unlock()
-	c.failed(testrun.Failure{Key: key, At: c.now(), Text: text})
+	told, why, stalled := overview.StoryOf(f), report.Failure{Cause: f.Reason}, c.stalledGoroutines(f)
+	if told.Headline = place + told.Headline; f.Weakness != nil {
+		why.Should = told.Should
+	}
+	head, places := indented(append(told.Lines(), code...).Strings()), xslices.Filter(slices.Concat(code, stalled), func(l report.Line) bool { return l.Style == report.Indented })
+	c.failed(testrun.Failure{Key: key, At: c.now(), Text: head + f.Story.Details(), Brief: indented([]string{head}, f.Brief(), stalled.Strings()),
+		Pointers: append(why.Lines(), places...).Strings(), Faults: f.Faults(), Told: &told, Codes: f.Codes(), Weakness: f.Weakness})
 }
 
-// noteBrief adds the brief of the failure with a text. The caller holds c.mu.
-func (c *Cluster) noteBrief(text string, b testrun.Brief) {
-	if c.seen.Briefs == nil {
-		c.seen.Briefs = map[string]testrun.Brief{}
-	}
-	c.seen.Briefs[text] = b
-}
+// indented joins lines, and indents all but the first.
+func indented(lines ...[]string) string { return strings.Join(slices.Concat(lines...), "\n  ") }
 
 // stalledGoroutines returns where a stalled service of Live waits in the user's code. Other failures get no lines.
-func (c *Cluster) stalledGoroutines(f *promise.Failure) []string {
+func (c *Cluster) stalledGoroutines(f *promise.Failure) (l report.Lines) {
 	why := f.Explanation()
 	if c.live == nil || f.Weakness != nil || !why.Waits && (f.Kind != promise.Stopped || f.Replica == "") {
 		return nil
 	}
 	machine := cmp.Or(why.Owes, f.Replica)
 	stacks := c.test.StacksBelow(c.live.mainGoroutine(machine))
-	if len(stacks) == 0 || !c.stage.Up(machine) {
-		return nil
+	if len(stacks) > 0 && c.stage.Up(machine) {
+		l.Add("", "the goroutines of "+machine+":")
+		l.AddIndented(stacks...)
 	}
-	return append([]string{"the goroutines of " + machine + ":"}, xslices.Map(stacks, func(line string) string { return "  " + line })...)
+	return l
 }
 
 // tolerates reports whether the run goes on after a wrong record.

@@ -72,7 +72,7 @@ func TestWantFailureMatchesOnlyWhatTheReportPrints(t *testing.T) {
 	// The HTML report has more lines than go test prints.
 	const hidden = "an event that only the HTML report has"
 	whole := o.Fails[0].Text + "\n  " + hidden
-	o.Briefs[whole], o.Fails[0].Text = o.Briefs[o.Fails[0].Text], whole
+	o.Fails[0].Text = whole
 	report := gotest.Text(r.Describe(a, &o, &o, driver.Shrinking{}))
 	for line := range strings.SplitSeq(whole, "\n") {
 		if line = strings.TrimSpace(line); o.IsWanted(Config{WantFailure: line}.internal()) && !strings.Contains(report, line) {

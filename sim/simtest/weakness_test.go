@@ -220,8 +220,7 @@ func TestOnlyFailuresInsideTheRangeOfAWeaknessNameIt(t *testing.T) {
 				x.play(l)
 				return nil
 			})
-			got := xslices.Map(o.Fails, func(f testrun.Failure) string {
-				b := o.Briefs[f.Text]
+			got := xslices.Map(o.Fails, func(b testrun.Failure) string {
 				symptom := ""
 				if b.Told != nil {
 					symptom = b.Told.Kind

@@ -63,10 +63,8 @@ func (r *Runner) showFailure(in Input, o *testrun.Outcome, state overview.State,
 	}
 	r.showRun(in, o, state)
 	s := overview.StoryOfText(o.Fails[0].Text + "\n" + o.Story)
-	if told := cmp.Or(o.Briefs[o.Fails[0].Text].Told, o.Told); told != nil && strings.Contains(s.Headline, told.Headline) { // the function may have failed before its promise did
-		headline := s.Headline // it begins with the line of the test
+	if told := o.Fails[0].Told; told != nil {
 		s = *told
-		s.Headline = headline
 	} else {
 		if l := o.Leading; len(l.Steps) > 0 && exists(timeline) { // the page shows the steps of the timeline
 			s = overview.StoryOfText(o.Fails[0].Text)

@@ -3,12 +3,10 @@ package driver
 import (
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"trial/internal/data/xslices"
 	"trial/internal/text/escape"
 	"trial/sim/internal/testrun"
 	"trial/sim/linux/exits"
@@ -37,16 +35,13 @@ func (x *Executor) warningOfFailure(judged *search.Outcome) report.Warning {
 
 // warningOf returns the first failure of a run as a warning.
 func (r *Runner) warningOf(in Input, o *testrun.Outcome, cause report.Cause, harm promise.Harm) report.Warning {
-	w := report.Warning{Cause: cause, Harm: int(harm), Scenario: in.name, Replay: r.replayLine(in)}
+	w := report.Warning{Cause: cause, Harm: int(harm), Scenario: in.name, Pointers: o.Fails[0].Pointers, Replay: r.replayLine(in)}
 	w.Headline, w.Details = promise.Lines(strings.TrimPrefix(service.Title(in.name)+": "+o.Printed(0).Text, ": "))
 	if isAboutKafka(w) {
 		w.Headline = "a finding about Kafka, not about your service: " + w.Headline
 	} else if w.Known != "" {
 		w.Headline = "a known problem outside your service: " + w.Headline
 	}
-	w.Pointers = xslices.Filter(w.Details, func(line string) bool {
-		return causeOrPlace.MatchString(line) || isAboutKafka(w) && strings.HasPrefix(line, "fix: ")
-	})
 	return w
 }
 
@@ -72,8 +67,6 @@ func (r *Runner) PrintWarnings(t testing.TB) {
 		}
 	}
 }
-
-var causeOrPlace = regexp.MustCompile(`^cause: |^ +\w+ at \S+:\d+`)
 
 // printWarning prints a line once. Without -v, go test drops the log of a test that passes.
 func (r *Runner) printWarning(t testing.TB, text string) {

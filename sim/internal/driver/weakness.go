@@ -20,7 +20,7 @@ import (
 // IsFinding reports whether a failed run is only a finding about Kafka. To learn whether the test's own faults reach the weakness, it
 // calls run for the attempt without its random faults.
 func (r *Runner) IsFinding(a testrun.Attempt, o *testrun.Outcome, run func(testrun.Attempt) testrun.Outcome) bool {
-	blamed := xslices.Map(o.Fails, func(f testrun.Failure) *promise.Weakness { return o.Briefs[f.Text].Weakness })
+	blamed := xslices.Map(o.Fails, func(f testrun.Failure) *promise.Weakness { return f.Weakness })
 	isOther := func(w *promise.Weakness) bool { return !w.Unavoidable() || r.Config.WantCode == string(w.Kind) }
 	if len(blamed) == 0 || slices.ContainsFunc(blamed, isOther) || len(a.Plan.Faults)+len(a.Round) == 0 {
 		return false
@@ -49,7 +49,7 @@ func (x *Executor) tellFinding(t testing.TB, judged *search.Outcome) {
 
 // warningOfFinding returns the warning for a run for which IsFinding holds.
 func (r *Runner) warningOfFinding(in Input, o *testrun.Outcome) report.Warning {
-	kind := string(o.Briefs[o.Fails[0].Text].Weakness.Kind)
+	kind := string(o.Fails[0].Weakness.Kind)
 	return r.warningOf(in, o, report.Cause{Code: kind, Known: kind}, identity.NoHarmShown)
 }
 

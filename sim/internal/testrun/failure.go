@@ -14,7 +14,15 @@ import (
 type Failure struct {
 	Key  string
 	At   clock.Instant
-	Text string
+	Text string // whole, as the HTML report has it
+
+	// The others are set for a violated guarantee, and some for a wait that Kafka has kept from ending.
+	Brief    string            // what go test prints in place of Text
+	Pointers []string          // see report.Warning
+	Faults   promise.Faults    // that the events of Brief show
+	Told     *overview.Story   // for the HTML report
+	Codes    []string          // for Config.WantCode
+	Weakness *promise.Weakness // nil unless Kafka is to blame
 }
 
 // String returns the text with the time after its first line.
@@ -111,17 +119,6 @@ const (
 // RealClock is the subject of the coverage gap for a call that got real time.
 const RealClock = "real clock"
 
-// Brief is a violated guarantee as go test prints it. The HTML report uses the whole text of the failure.
-type Brief struct {
-	Text   string
-	Faults promise.Faults // that its events show
-	// TellsLoss is set if its cause and events already show how the brokers lost a record.
-	TellsLoss bool
-	Told      *overview.Story   // for the HTML report
-	Codes     []string          // for Config.WantCode
-	Weakness  *promise.Weakness // nil unless Kafka is to blame
-}
-
 // OwnMistake returns that of a failure that is no broken promise. It has only its place in the test.
 func OwnMistake(place string, faults Tally) baseline.Entry {
 	return baseline.Entry{Kind: promise.NotWorking, Subject: place, Harm: identity.NoHarmShown.Name(), Needs: faults.Families()}
@@ -129,5 +126,5 @@ func OwnMistake(place string, faults Tally) baseline.Entry {
 
 // FailedWith returns the outcome of a run that has nothing but a failure.
 func FailedWith(key string, at clock.Instant, text string) Outcome {
-	return Outcome{Journal: Journal{Fails: []Failure{{key, at, text}}}}
+	return Outcome{Journal: Journal{Fails: []Failure{{Key: key, At: at, Text: text}}}}
 }

@@ -18,7 +18,7 @@ type Note struct {
 	Kind      noteKind
 	At        clock.Instant      `json:",omitempty"`
 	Text      string             `json:",omitempty"`
-	Key       string             `json:",omitempty"` // of a failure
+	Failure   *Failure           `json:",omitempty"`
 	Own       int                `json:",omitempty"` // as in promise.Fault
 	Spec      *faults.Fault      `json:",omitempty"`
 	Nodes     []string           `json:",omitempty"`
@@ -62,7 +62,7 @@ func (j *Journal) Apply(n Note) {
 	case NoteLine:
 		j.Lines = append(j.Lines, n.Text)
 	case NoteFail:
-		j.Fails = slices.Insert(j.Fails, j.PlaceOf(n.Key), Failure{n.Key, n.At, n.Text})
+		j.Fails = slices.Insert(j.Fails, j.PlaceOf(n.Failure.Key), *n.Failure)
 	case NoteOutside:
 		j.Outside = xslices.AppendNew(j.Outside, n.Text)
 	case NoteStart:

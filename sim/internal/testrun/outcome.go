@@ -20,7 +20,6 @@ import (
 	"trial/sim/report/explain"
 	"trial/sim/service"
 	"trial/sim/service/baseline"
-	"trial/sim/service/overview"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
 	"trial/sim/verdict"
@@ -67,17 +66,15 @@ type Seen struct {
 
 	// Its failures.
 	Mistakes map[string][]baseline.Entry // by the keys of their failures
-	Briefs   map[string]Brief            // by the texts of their failures
 	Loss     Loss                        // the failure with LosslessKey
 	Met      search.Met
 	Stack    []string // of a panic
 	Ends     []string // of processes of services that no fault caused, and differences from real crashes
 
 	// The first failure.
-	Broken      string          // the guarantee that it has violated, or ""
-	BrokenClaim string          // the name of its claim
-	Told        *overview.Story // for the HTML report
-	StandsStill bool            // it is work that has ceased, or a wait that has timed out
+	Broken      string // the guarantee that it has violated, or ""
+	BrokenClaim string // the name of its claim
+	StandsStill bool   // it is work that has ceased, or a wait that has timed out
 	FirstLoss   promise.FirstLoss
 
 	// What it has checked, and what it could not.

@@ -16,6 +16,7 @@ import (
 	"trial/sim/cluster/run"
 	"trial/sim/report"
 	"trial/sim/report/explain"
+	"trial/sim/service/causes"
 	"trial/sim/service/promise"
 	"trial/sim/verdict"
 )
@@ -38,14 +39,14 @@ func (o *Outcome) Printed(i int) Failure {
 	case i == 1 && o.RepeatsLoss(): // keep only its count and its unsafe settings
 		f.Text = o.Loss.Count + o.Loss.Settings
 	default:
-		f.Text = cmp.Or(o.Briefs[f.Text].Text, f.Text)
+		f.Text = cmp.Or(f.Brief, f.Text)
 	}
 	return f
 }
 
 // RepeatsLoss reports whether the second failure is a loss of records that the first one already explains.
 func (o *Outcome) RepeatsLoss() bool {
-	return len(o.Fails) == 2 && o.Fails[1].Key == LosslessKey && o.Briefs[o.Fails[0].Text].TellsLoss
+	return len(o.Fails) == 2 && o.Fails[1].Key == LosslessKey && slices.Contains(o.Fails[0].Codes, string(causes.Acks1))
 }
 
 // FaultsInEvents returns the faults that the report need not list, because its events show them.
@@ -53,7 +54,7 @@ func (o *Outcome) FaultsInEvents() promise.Faults {
 	if o.faultsInStory != nil {
 		return o.faultsInStory
 	}
-	return o.Briefs[o.Fails[0].Text].Faults
+	return o.Fails[0].Faults
 }
 
 // PassText returns what a run without a failure has printed and done.
@@ -75,7 +76,7 @@ func (o *Outcome) codesOf(f Failure) []string {
 	case checks.RuleTitle(f.Key) != f.Key:
 		return []string{f.Key}
 	}
-	return o.Briefs[f.Text].Codes
+	return f.Codes
 }
 
 // CodeLine returns the line of a report with the codes that Config.WantCode accepts, or "".

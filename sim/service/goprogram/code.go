@@ -10,6 +10,7 @@ import (
 	"trial/internal/data/xslices"
 	"trial/sim/linux"
 	"trial/sim/linux/exits"
+	"trial/sim/report"
 	"trial/sim/service/blame"
 	"trial/sim/service/promise"
 )
@@ -47,12 +48,12 @@ func LastCommit(p Holder, machine string, by time.Duration) string {
 
 // Explain returns the lines of a report about the code of a program, and corrects the cause of the failure by them.
 // Each line begins with a line feed. The world must stand still.
-func Explain(p Holder, failure *promise.Failure, saw *promise.Witness, crashes []promise.Crash) (text string) {
+func Explain(p Holder, failure *promise.Failure, saw *promise.Witness, crashes []promise.Crash) (l report.Lines) {
 	h := p.handle()
 	if why := h.built.Unwatched; why != "" {
-		return fmt.Sprintf("\n  code: %s is not watched: %.300s", h.service.Name, strings.Join(strings.Fields(why), " "))
+		return report.Lines{{Label: "code", Text: fmt.Sprintf("%s is not watched: %.300s", h.service.Name, strings.Join(strings.Fields(why), " "))}}
 	} else if h.service.Code == nil {
-		return ""
+		return nil
 	}
 	run := blame.Run{Events: h.world.CodeEvents(), Machines: map[string]blame.Machine{}, Crashes: crashes, Now: h.world.Now(), Hide: h.world.Hide}
 	machines := map[string]*linux.Machine{}
@@ -66,23 +67,20 @@ func Explain(p Holder, failure *promise.Failure, saw *promise.Witness, crashes [
 		}
 		holds := f.Behaviour == nil || f.Locate(projectOf(m))
 		if shown, isShown := f.Shown(); holds && isShown {
-			text += h.describe(shown)
+			l.Add("code", shown.Text)
+			l.AddIndented(xslices.Map(shown.Places, h.describe)...)
 		}
 	}
-	return text
+	return l
 }
 
-// describe names lines as go test does, by paths from the folder of the test.
-func (h Handle) describe(f blame.Finding) string {
-	text := "\n  code: " + f.Text
-	for _, p := range f.Places {
-		file, err := filepath.Rel(h.service.Dir, p.Path)
-		if err != nil {
-			file = p.Path
-		}
-		text += strings.TrimSuffix(fmt.Sprintf("\n    %s at %s:%d in %s", p.Role, file, p.Line, p.Function), " in ")
+// describe names a line as go test does, by its path from the folder of the test.
+func (h Handle) describe(p blame.Place) string {
+	file, err := filepath.Rel(h.service.Dir, p.Path)
+	if err != nil {
+		file = p.Path
 	}
-	return text
+	return strings.TrimSuffix(fmt.Sprintf("%s at %s:%d in %s", p.Role, file, p.Line, p.Function), " in ")
 }
 
 // projectOf returns the lines that may have chosen a setting of a machine's client.

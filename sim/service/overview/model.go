@@ -1,6 +1,7 @@
 package overview
 
 import (
+	"trial/sim/report"
 	"trial/sim/report/timeline"
 	"trial/sim/service/ledger"
 	"trial/sim/service/promise"
@@ -80,16 +81,12 @@ type Story struct {
 	// Repeats is set if another story shows the same mistake. The list of findings then omits this one; its Rows still link to it.
 	Repeats bool `json:"repeats,omitempty"`
 	// Single is set if it tells the run of one scenario, whose bug has another story with several Rows.
-	Single   bool            `json:"single,omitempty"`
-	Rows     []string        `json:"rows,omitempty"` // the names of those that have shown it
-	Promise  string          `json:"promise,omitempty"`
-	Headline string          `json:"headline"`
-	Cause    string          `json:"cause,omitempty"`
-	Expected string          `json:"expected,omitempty"`
-	Actual   string          `json:"actual,omitempty"`
+	Single  bool     `json:"single,omitempty"`
+	Rows    []string `json:"rows,omitempty"` // the names of those that have shown it
+	Promise string   `json:"promise,omitempty"`
+	report.Failure
 	Intro    []string        `json:"intro,omitempty"`
 	Steps    []Step          `json:"steps,omitempty"`
-	Should   string          `json:"should,omitempty"`
 	Facts    []string        `json:"facts,omitempty"`
 	Code     []timeline.Code `json:"code,omitempty"`
 	Texts    []Labelled      `json:"texts,omitempty"` // whose lines matter, such as output and stacks

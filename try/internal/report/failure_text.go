@@ -28,11 +28,7 @@ func (r *Report) failureLines(prefix string, verbose bool) (l report.Lines) {
 			story = b.Story
 		}
 	}
-	l.Add("", prefix+headline)
-	l.Add("expected", b.Expected)
-	l.Add("actual", b.Actual)
-	l.Add("cause", b.Why)
-	l.Add("fix", r.Should)
+	l = report.Failure{Headline: prefix + headline, Expected: b.Expected, Actual: b.Actual, Cause: b.Why, Should: r.Should}.Lines()
 	for _, f := range xslices.Filter(r.InCode, func(f Finding) bool { return f.Situation == "" && (verbose || !f.Aside) }) {
 		l = append(l, f.lines()...)
 	}

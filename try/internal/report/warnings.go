@@ -107,11 +107,9 @@ func (r *Report) warningOf(x service.Result) report.Warning {
 		w.Headline = "a known bug of the client library: " + w.Headline
 	}
 	_, w.Details = promise.Lines(strings.TrimSuffix("\n"+x.Story, "\n"))
-	if c.Why != "" {
-		w.Pointers = append(w.Pointers, "cause: "+c.Why)
-	}
+	w.Pointers = report.Failure{Cause: c.Why, Should: c.Helps}.Lines().Strings()
 	if c.Helps != "" {
-		w.Details, w.Pointers = slices.Insert(w.Details, min(len(w.Details), 1), "fix: "+c.Helps), append(w.Pointers, "fix: "+c.Helps) // after the cause
+		w.Details = slices.Insert(w.Details, min(len(w.Details), 1), "fix: "+c.Helps) // after the cause
 	}
 	if f := xslices.Find(r.InCode, func(f *Finding) bool { return f.Situation == x.Name && !f.Aside && len(f.Places) > 0 }); f != nil {
 		w.Pointers = append(w.Pointers, "at: "+f.Places[0].String())
