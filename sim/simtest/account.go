@@ -8,6 +8,7 @@ import (
 	"trial/sim/internal/testrun"
 	"trial/sim/service/coverage"
 	"trial/sim/service/promise"
+	"trial/sim/verdict"
 )
 
 // book notes a claim. A loop can make one several times; then it holds if it has held once.
@@ -18,6 +19,12 @@ func (c *Cluster) book(x testrun.Claim) {
 	if !old.Status.Held() {
 		*old = x
 	}
+}
+
+func (c *Cluster) noteGap(subject, text string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.seen.Gaps = xslices.AppendNew(c.seen.Gaps, verdict.Shortfall{Subject: subject, Text: text})
 }
 
 func (c *Cluster) isBooked(name string) bool {

@@ -40,14 +40,6 @@ func (c *Cluster) acked(topics ...string) promise.Records {
 	return out
 }
 
-// untapped returns the producers whose frames the tap does not read.
-func (c *Cluster) untapped() []*Producer {
-	if c.live == nil {
-		return nil
-	}
-	return c.producers
-}
-
 // everySent returns all records that any client has tried to send, with each attempt.
 func (c *Cluster) everySent() promise.Records { return append(c.saw.Sent(), sentBy(c.untapped())...) }
 

@@ -52,9 +52,8 @@ func (c *Cluster) noteCommit() {
 
 // checkResumed follows a check that needs no effects, and fails if the services have stopped working since the faults. A failure that
 // the baseline accepts for another check may be that same stall.
-func (e *Effects) checkResumed(p promise.Kind, of promise.Records) {
-	c := e.c
-	if c.live == nil || sequence.NeedsEffects(p) || c.Failed() || len(c.hosted()) == 0 {
+func (c *live) checkResumed(e *Effects, p promise.Kind, of promise.Records) {
+	if sequence.NeedsEffects(p) || c.Failed() || len(c.hosted()) == 0 {
 		return
 	}
 	stall := func() *promise.Failure {
@@ -91,10 +90,10 @@ func (e *Effects) awaitCommits(p promise.Kind, of promise.Records) {
 	})
 }
 
-// needsCommits implements promise.CommitWait.NeedsCommits. Only simulated clients show that they don't keep their offsets elsewhere.
-func (c *Cluster) needsCommits(group string) bool {
+// needsCommits reports whether the members of a group show that they don't keep their offsets elsewhere.
+func (c *stepper) needsCommits(group string) bool {
 	members := xslices.Filter(c.stage.Members(), func(g *scripted.GroupConsumer) bool { return g.Group() == group })
-	if c.live != nil || slices.ContainsFunc(members, scripted.MayResumeElsewhere) {
+	if slices.ContainsFunc(members, scripted.MayResumeElsewhere) {
 		return false
 	}
 	// A service may also compare each record with an offset in the database, and seek only if it is behind.

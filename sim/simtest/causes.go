@@ -13,22 +13,15 @@ import (
 	"trial/sim/service/search"
 )
 
-// broke is called before a broken promise is reported with a key. It looks for a cause outside the code of the service.
-func (c *Cluster) broke(key, title string, f *promise.Failure) {
-	c.brokeAt(c.Now(), key, title, f)
-}
-
-// brokeAt is broke for a promise that was broken at an earlier time.
-func (c *Cluster) brokeAt(at time.Duration, key, title string, f *promise.Failure) {
+// broke is called before a guarantee that was violated at a time is reported with a key. It looks for a cause outside the service's code.
+func (c *Cluster) broke(at time.Duration, key, title string, f *promise.Failure) {
 	claim := c.claimName(title)
 	_, crashes := c.exits()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var replicas []known.Replica
-	for _, s := range c.services {
-		for _, machine := range s.Machines() {
-			replicas = append(replicas, known.Replica{Name: machine, Started: lastEnd(machine, c.log.Script.Story, crashes)})
-		}
+	for _, machine := range machinesOf(c.services) {
+		replicas = append(replicas, known.Replica{Name: machine, Started: lastEnd(machine, c.log.Script.Story, crashes)})
 	}
 	p := coverage.Recognize(f, c.saw, at, xslices.Filter(replicas, func(r known.Replica) bool { return c.stage.Up(r.Name) }))
 	if p != nil {
@@ -43,7 +36,7 @@ func (c *Cluster) brokeAt(at time.Duration, key, title string, f *promise.Failur
 		c.seen.BrokenClaim = claim
 		hasEnded := slices.ContainsFunc(replicas, func(r known.Replica) bool { return r.Started > 0 })
 		c.seen.StandsStill = f.Weakness == nil && (f.MissingToTheEnd() || f.Kind == promise.Stopped)
-		if c.live != nil && hasEnded && c.seen.StandsStill {
+		if c.cfg.Live && hasEnded && c.seen.StandsStill {
 			c.seen.Shared = sharedmem.Obstacle()
 		}
 	}

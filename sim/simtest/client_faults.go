@@ -6,18 +6,14 @@ import (
 	"trial/sim/internal/faultphase"
 )
 
-// startedWorker is called after the start of a group member or of a transactional producer.
-func (c *Cluster) startedWorker() {
-	if c.live == nil && c.cfg.Faults.HitsWorkers() {
+func (c *stepper) startedWorker() {
+	if c.cfg.Faults.HitsWorkers() {
 		c.clientFaults.Begin()
 	}
 }
 
-// How long services must do nothing until they count as resting: with stable groups, and while a member is missing.
-const (
-	stableRest   = 10 * time.Second
-	unstableRest = faultphase.UnstableRest
-)
+// Services count as resting after stableRest without work if their groups are stable, and otherwise after faultphase.UnstableRest.
+const stableRest = 10 * time.Second
 
 // awaitClientFaults lets the services work through their backlog under their random faults. A session outlasts most loads, so
 // without this wait no member would be removed, and no fault would hit the work after a rebalance.
@@ -31,8 +27,8 @@ func (c *Cluster) awaitClientFaults() {
 		now, faultsEnd := c.Now(), time.Duration(x.Until)
 		moved, _ := c.saw.Quiet(now, true)
 		rested := now - max(moved, c.lastEffect(), faultsEnd)
-		neverRests := now >= max(from, faultsEnd)+2*unstableRest
-		if rested >= unstableRest || rested >= stableRest && c.saw.Settled(now) || neverRests {
+		neverRests := now >= max(from, faultsEnd)+2*faultphase.UnstableRest
+		if rested >= faultphase.UnstableRest || rested >= stableRest && c.saw.Settled(now) || neverRests {
 			return
 		}
 	}

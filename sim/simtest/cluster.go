@@ -29,8 +29,7 @@ import (
 // Cluster implements the testing.T methods that assertion libraries need, so require.Equal(c, want, got) works. Unlike
 // failures reported to the testing.T, these can be added to the baseline.
 type Cluster struct {
-	scheduler
-	live   *live                 // the scheduler of Live, for the checks that only real clients get; nil in Run
+	mode
 	thread *thread               // the service of Run that has its turn, or nil
 	scope  atomic.Pointer[scope] // of the test function of Run
 	over   atomic.Bool           // see failIfOver

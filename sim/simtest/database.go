@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,7 +10,6 @@ import (
 
 	"trial/faults"
 	"trial/sim/internal/fakedb"
-	"trial/sim/internal/process"
 )
 
 // ErrUnknownOutcome is returned by [Cluster.Transaction] when the transaction may or may not have committed.
@@ -74,19 +74,14 @@ func (tx *Tx) Add(effects *Effects, id string) {
 
 // commit ends a transaction whose function has returned err. It is not done after a conflict.
 func (c *Cluster) commit(tx *fakedb.Tx, machine string, err error) (done bool, _ error) {
-	if c.live != nil {
-		if c.live.b.CallerEnded() > 0 {
-			return true, context.Canceled
-		}
-		process.Uninterrupted(true)
-		defer process.Uninterrupted(false)
-	}
-	done = tx.End(machine, c.Now(), err == nil, func(committed bool) {
-		err = ErrUnknownOutcome
-		c.line("%s gets ErrUnknownOutcome for a transaction that is %s", machine, map[bool]string{true: "committed", false: "not committed"}[committed])
-		c.noteBrokenConnection(machine)
+	gone := c.atomically(func() {
+		done = tx.End(machine, c.Now(), err == nil, func(committed bool) {
+			err = ErrUnknownOutcome
+			c.line("%s gets ErrUnknownOutcome for a transaction that is %s", machine, map[bool]string{true: "committed", false: "not committed"}[committed])
+			c.noteBrokenConnection(machine)
+		})
 	})
-	return done, err
+	return done || gone != nil, cmp.Or(gone, err)
 }
 
 // noteBrokenConnection logs ErrUnknownOutcome as a fault. A machine gets it at its next write, which may come long after the

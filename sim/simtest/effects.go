@@ -10,6 +10,7 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/sim/internal/testrun"
+	"trial/sim/report"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 	"trial/sim/service/sequence"
@@ -144,14 +145,12 @@ func (e *Effects) verify(p promise.Kind, records Records, within time.Duration) 
 			deadline = max(deadline, r.At+within)
 		}
 		c.judge(e.await(of, p, within, deadline))
-	} else if c.awaitSituation(); len(of) > 0 && c.live != nil {
-		c.judge(c.live.exposed(func() error { return e.await(of, p, within, 0) }))
-	} else if len(of) > 0 {
-		c.judge(e.await(of, p, within, 0))
+	} else if c.awaitSituation(); len(of) > 0 {
+		c.judge(c.exposed(func() error { return e.await(of, p, within, 0) }))
 	}
 	e.keepReference(of)
 	e.report(p, of, within, deadline)
-	e.checkResumed(p, of)
+	c.checkResumed(e, p, of)
 	e.awaitCommits(p, of)
 	c.awaitLoops()
 }
@@ -212,16 +211,12 @@ func (e *Effects) report(p promise.Kind, of promise.Records, within, deadline ti
 	if note != "" {
 		c.line("%s: %s", b.Title, note)
 	}
-	if c.live != nil {
-		c.live.noteWindows(b)
-		c.live.measurePace(b.Check)
-		c.live.reviewOutage(b.Check)
-	}
+	c.held(b)
 }
 
 func (c *Cluster) reportViolation(title string, found *promise.Failure) {
 	where := c.where()
-	c.broke(found.Key()+" "+where, title, found)
+	c.broke(c.Now(), found.Key()+" "+where, title, found)
 	c.tellVaried(found)
 	c.saw.TellWait(found, "Config.Limit")
 	c.mu.Lock()
@@ -304,18 +299,15 @@ func (e *Effects) waitEnds(p promise.Kind, of promise.Records, all []promise.Eff
 	if c.saw.Waited = 0; deadline > 0 {
 		return deadline
 	}
-	wait := sequence.Wait{Witness: c.saw, Progress: progress, Limit: c.ownLimit(), Hasty: c.live == nil && p == promise.AtMostOnce}
-	if !complete && c.saw.Tap.Connected() && (p != promise.AtMostOnce || len(all) == 0) {
-		wait.Assumed = c.assumedPace(of, all)
-	}
+	wait := sequence.Wait{Witness: c.saw, Progress: progress, Limit: c.ownLimit()}
 	if n := len(all); n > 0 {
 		wait.Active = all[n-1].At
 	}
 	if least := cmp.Or(within, wait.Limit); least > 0 && sequence.NeedsEffects(p) {
 		wait.Until = progress + least
 	}
-	// One LastWait is enough for a run that has failed. Without services, only the function of Run itself could add an effect.
-	wait.Patient = sequence.NeedsEffects(p) && !c.Failed() && (c.live != nil || len(c.hosted()) > 0)
+	wait.Patient = sequence.NeedsEffects(p) && !c.Failed() // one LastWait is enough for a run that has failed
+	c.adjust(&wait, p, of, all, complete)
 	isCut := c.attempt.Hasty && wait.AddsLastWait()
 	wait.Patient = wait.Patient && !c.attempt.Hasty
 	c.mu.Lock()

@@ -22,9 +22,7 @@ import (
 // tell notes that a fault has begun.
 func (c *Cluster) tell(at clock.Instant, own int, written faults.Fault, nodes []string, f faults.Fault) {
 	c.note(testrun.Note{Kind: testrun.NoteFault, At: at, Own: own, Spec: &written, Nodes: nodes, Fault: c.kindOf(f, nodes)})
-	if c.live != nil && (f.Action == faults.Power || f.Action == faults.Lose) {
-		c.live.notePowerFailure(nodes)
-	}
+	c.faultBegan(f, nodes)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.faultLog.Add(time.Duration(at), f, nodes)
@@ -80,7 +78,7 @@ func (c *Cluster) checkFault(line string) error {
 		c.book(testrun.ClaimOf(testrun.OfFault, "Fault "+line, false, err.Error()))
 		return nil
 	}
-	if f, _ := run.ParseFault(line); err == nil && c.live != nil && waits(f) {
+	if f, _ := run.ParseFault(line); err == nil && c.cfg.Live && waits(f) {
 		c.book(testrun.ClaimOf(testrun.OfFault, f.String(), false, neverCame))
 	}
 	return err
@@ -208,14 +206,11 @@ func (c *Cluster) Calm() {
 	c.call("Calm")
 	c.outsideServices("Calm")
 	c.awaitSituation()
-	if c.live != nil {
-		c.live.awaitGivenOutage()
-	}
+	c.awaitGivenOutage()
 	c.awaitClientFaults()
 	c.judge(c.inject(0, func() error {
-		if c.openEnded, c.clientFaults.Stopped = false, true; c.live != nil {
-			c.live.given = givenFaults{}
-		}
+		c.openEnded, c.clientFaults.Stopped = false, true
+		c.forgetGiven()
 		run.RestartStopping(c.stage)
 		return c.stage.Calm()
 	}))
@@ -227,9 +222,7 @@ func (c *Cluster) Calm() {
 	c.calmed = c.Now()
 	c.mu.Unlock()
 	c.saw.Calmed(c.calmed)
-	if c.live != nil {
-		c.live.sudden.Shield(true)
-	}
+	c.recovered()
 }
 
 // strikeNow injects a fault without a duration. do gets the first of its sides.

@@ -69,7 +69,7 @@ var errNoResponse = errors.New("no response")
 // for real clients.
 func (c *Cluster) Rebalances(group string) int {
 	defer c.own()()
-	if c.live != nil && c.stage.HasMembers(group) {
+	if c.cfg.Live && c.stage.HasMembers(group) {
 		c.misuse("Rebalances: in Live it counts only for real clients, and group %s has a GroupConsumer; use simtest.Run", group)
 	}
 	return xslices.Count(c.saw.Tap.Churn(), func(x wiretap.Churn) bool { return !x.Fencing && x.Group == group })

@@ -8,7 +8,6 @@ import (
 	"trial/engine"
 	"trial/internal/data/xslices"
 	"trial/sim/internal/testrun"
-	"trial/sim/verdict"
 )
 
 // Caller is a client in a history of package trial/sim/linear. It gives operations their virtual times, and their client's name in a
@@ -70,9 +69,6 @@ func (c *Cluster) Linearizable(history History) {
 	hasCompleted := err == nil || slices.ContainsFunc(callers, func(x Caller) bool { return history.Completed(x.id, 0) })
 	c.book(testrun.ClaimOf(testrun.OfPromise, name, hasCompleted, name+" checked nothing, because no operation completed; call Return for each response"))
 	if err != nil && hasCompleted {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.seen.Gaps = xslices.AppendNew(c.seen.Gaps, verdict.Shortfall{Subject: "linearizability",
-			Text: name + " reached its search limit; use fewer clients per key or longer pauses, Discard rejected requests, or call SetLimit"})
+		c.noteGap("linearizability", name+" reached its search limit; use fewer clients per key or longer pauses, Discard rejected requests, or call SetLimit")
 	}
 }

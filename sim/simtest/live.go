@@ -98,6 +98,7 @@ type LiveFunction interface {
 // under rapid or in fuzz workers.
 type LiveCluster struct {
 	*Cluster
+	live *live
 }
 
 // Addrs returns the addresses of the brokers, as in bootstrap.servers.

@@ -15,6 +15,8 @@ type givenFaults struct {
 	services int          // that the watch has seen
 }
 
+func (c *live) forgetGiven() { c.given = givenFaults{} }
+
 // followGiven is called for each fault.
 func (c *live) followGiven(s run.Struck) {
 	if s.Skipped != "" || s.Ended || c.situation != nil {

@@ -31,7 +31,7 @@ func (c *live) checkHealth() {
 		until = min(until, time.Duration(r.Faults[0].At))
 	}
 	if f, _ := r.Health(acked[0].At, until); f != nil {
-		c.broke(f.Key(), "the health of "+f.Service, f)
+		c.broke(c.Now(), f.Key(), "the health of "+f.Service, f)
 		c.violate(f.Key(), "", f, report.Lines{{Label: "note", Text: promise.HealthRule + ". To allow them, set Config.AllowCrashLoops"}})
 	}
 }

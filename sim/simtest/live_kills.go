@@ -26,6 +26,8 @@ func (c *live) beginRound(a testrun.Attempt) {
 	}
 }
 
+func (c *live) recovered() { c.sudden.Shield(true) }
+
 // exposed calls a wait for effects. After Calm a sudden kill may come only during such a wait, which also outlasts the recovery.
 func (c *live) exposed(wait func() error) error {
 	shield := func(on bool) bool {
@@ -50,7 +52,13 @@ func (c *live) exposed(wait func() error) error {
 	return wait()
 }
 
-// noteWindows adds those of a check that has passed. The caller owns the simulation.
+// held follows a check that has passed. The caller owns the simulation.
+func (c *live) held(b sequence.Comparison) {
+	c.noteWindows(b)
+	c.measurePace(b.Check)
+	c.reviewOutage(b.Check)
+}
+
 func (c *live) noteWindows(b sequence.Comparison) {
 	e := promise.Exposure{MayHold: c.cfg.Faults.Kind() != service.Crashes, At: func(machine string, at time.Duration) (time.Duration, bool) {
 		since, ok := c.sudden.Exposed(at)

@@ -3,16 +3,10 @@ package simtest
 import (
 	"context"
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-
-	"trial/internal/data/xslices"
-	"trial/sim/internal/driver"
-	"trial/sim/internal/testrun"
-	"trial/sim/verdict"
 )
 
 // franz-go holds a mutex while it joins a group, also between two attempts, and its automatic commit waits for that mutex.
@@ -44,14 +38,4 @@ func TestAConsumerWithDefaultSettingsOutlastsItsBrokers(t *testing.T) {
 			c.Errorf("the clocks of the clients have lost %v", late)
 		}
 	})
-}
-
-func TestATestWithMostlyUncheckedRunsIsNoPass(t *testing.T) {
-	for passes, fails := range map[int]bool{0: true, 1: true, 2: false} {
-		r := &driver.Runner{Test: &testrun.Test{}, Totals: &driver.Totals{Passes: passes, Incomplete: []string{"first", "second"}}}
-		complaints := r.Complaints(t)
-		if (len(complaints) > 0) != fails || !strings.HasSuffix(append(xslices.Map(complaints, func(s verdict.Shortfall) string { return s.Text }), r.Warned...)[0], ":\n  first\n  second") {
-			t.Errorf("%d passes: warnings %q, errors %v", passes, r.Warned, complaints)
-		}
-	}
 }

@@ -164,7 +164,7 @@ func (c *live) reviewOutage(b *promise.Check) {
 		standstill, f := outage.Review(b, c.allowed)
 		c.noteStandstill(standstill)
 		if f != nil {
-			c.brokeAt(outage.At(), f.Key()+" "+c.where(), b.Title, f)
+			c.broke(outage.At(), f.Key()+" "+c.where(), b.Title, f)
 			c.violate(f.Key()+" "+c.where(), c.where()+": ", f, nil)
 			return
 		}

@@ -5,17 +5,17 @@ import (
 	"runtime"
 	"slices"
 
+	"trial/faults"
 	"trial/sim/internal/child"
 	"trial/sim/internal/process"
 	"trial/sim/service/promise"
-	"trial/sim/verdict"
 )
 
-// notePowerFailure records a coverage gap for each machine that might have lost data. Files are real, so it loses none.
-func (c *live) notePowerFailure(machines []string) {
+// faultBegan records a coverage gap for each machine that might have lost data in a power failure. Files are real, so it loses none.
+func (c *live) faultBegan(f faults.Fault, machines []string) {
 	for _, machine := range machines {
 		disk, isService := c.disks.Load(machine)
-		if !isService {
+		if !isService || f.Action != faults.Power && f.Action != faults.Lose {
 			continue
 		}
 		if paths := slices.DeleteFunc(disk.(*process.Disk).TakeUnsynced(), c.isOutput); len(paths) > 0 {
@@ -26,9 +26,7 @@ func (c *live) notePowerFailure(machines []string) {
 		service := promise.ServiceOf(machine)
 		text := service + " lost power with unsynced files (on Linux, -v names one). Live keeps their contents, so their loss " +
 			"was not tested: sync them, or run the program with a volume in simrun try"
-		c.mu.Lock()
-		c.seen.Gaps = append(c.seen.Gaps, verdict.Shortfall{Subject: "unsynced files of " + service, Text: text})
-		c.mu.Unlock()
+		c.noteGap("unsynced files of "+service, text)
 	}
 }
 

@@ -106,7 +106,7 @@ func (fn liveFunction) Play(tb testing.TB, r *testrun.Test, a testrun.Attempt, h
 		cfg.OnRealDial = func(address string) { h.Note(testrun.Note{Kind: testrun.NoteOutside, Text: address}) }
 	}
 	c := &live{Cluster: newCluster(r, a, h), hasFiles: sync.OnceValue(hasFiles)}
-	c.scheduler, c.live, c.noDeadline = c, c, noDeadline
+	c.mode, c.noDeadline = c, noDeadline
 	cfg.OnOverdue, cfg.OnEnd = c.noteOverdue, c.noteEnd
 	if c.probe = sharedmem.NewProbe(r.Code, a.Probe); c.probe != nil && c.probe.Erasure != nil { // also a run that fails reports them
 		c.seen.Examined = c.probe.Survivors

@@ -10,11 +10,12 @@ import (
 	"trial/faults"
 	"trial/sim/bubble"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/process"
 	"trial/sim/service"
 	"trial/sim/service/rounds"
 )
 
-// live is the scheduler of Live. Any goroutine may use the simulation, and virtual time passes while all of them wait.
+// live is the mode of Live. Any goroutine may use the simulation, and virtual time passes while all of them wait.
 type live struct {
 	*Cluster
 	b        *bubble.Cluster
@@ -39,9 +40,12 @@ type live struct {
 	counts   atomic.Int64 // calls of Count
 }
 
-func (c *live) now() clock.Instant { return clock.Instant(c.b.Now()) }
-func (c *live) ended() error       { return c.b.Err() }
-func (c *live) halt()              { c.haltOnce.Do(func() { close(c.halted) }) }
+func (c *live) now() clock.Instant       { return clock.Instant(c.b.Now()) }
+func (c *live) ended() error             { return c.b.Err() }
+func (c *live) untapped() []*Producer    { return c.producers }
+func (c *live) startedWorker()           {}
+func (c *live) needsCommits(string) bool { return false } // real clients may keep their offsets elsewhere
+func (c *live) halt()                    { c.haltOnce.Do(func() { close(c.halted) }) }
 
 func (c *live) enter() (leave func(), err error) {
 	if c.finished.Load() {
@@ -102,4 +106,14 @@ func (c *live) atCall(when faults.Moment) (machine string) {
 	machine = c.b.Caller()
 	c.judge(c.outside(func() { run.Reached(c.stage, machine, faults.RequestFault{When: when, Kind: faults.CallRequest}) }))
 	return machine
+}
+
+func (c *live) atomically(f func()) error {
+	if c.b.CallerEnded() > 0 {
+		return context.Canceled
+	}
+	process.Uninterrupted(true)
+	defer process.Uninterrupted(false)
+	f()
+	return nil
 }

@@ -32,11 +32,8 @@ func (o *overtime) begins() <-chan struct{} {
 }
 
 func (o *overtime) isAhead() bool {
-	if o == nil {
-		return true
-	}
 	select {
-	case <-o.begun:
+	case <-o.begins():
 		return false
 	default:
 		return true

@@ -10,7 +10,7 @@ func (c *Cluster) checkLoops() bool {
 	defer c.own()()
 	f := c.observe().Loop()
 	if f != nil {
-		c.broke(f.Key(), f.Promise, f)
+		c.broke(c.Now(), f.Key(), f.Promise, f)
 		c.tellVaried(f)
 		c.violate(f.Key(), "", f, c.codeOf(f))
 	}

@@ -9,6 +9,7 @@ import (
 	"trial/sim/internal/testconfig"
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/sim/service/sequence"
 )
 
 // The run without faults of Live measures the pace. The other runs get it with their input, so replay lines and stored failures
@@ -26,33 +27,24 @@ func (c *live) measurePace(b *promise.Check) {
 	if c.cfg.Situations == "" || c.situation != nil || c.hasHadFaults() {
 		return
 	}
-	isHosted := map[string]bool{}
-	for _, v := range c.hosted() {
-		for _, machine := range v.Machines() {
-			isHosted[machine] = true
-		}
-	}
+	machines := machinesOf(c.hosted())
 	records := c.saw.AsDelivered(b.Records)
-	effects := promise.EffectWait(records, xslices.Filter(b.Timed(), func(x promise.Effect) bool { return isHosted[x.Machine] }))
+	effects := promise.EffectWait(records, xslices.Filter(b.Timed(), func(x promise.Effect) bool { return slices.Contains(machines, x.Machine) }))
 	commits, _ := c.saw.CommitWait(records)
 	known := &c.measured
 	*known = service.PaceOf(max(known.Effects, clock.Duration(effects)), max(known.Commits, clock.Duration(commits)))
 }
 
-// assumedPace returns the pace that a wait for missing effects allows in a run without faults, if the services may still hold the
+// adjust lets a wait for missing effects in a run without faults allow for the longest pace, if the services may still hold the
 // records. It ends before the limit of the run.
-func (c *Cluster) assumedPace(of promise.Records, effects []promise.Effect) (p promise.Pace) {
-	if c.live == nil || c.situation != nil || c.ownLimit() > 0 || c.hasHadFaults() || c.Now() > 3*promise.LongestPace {
-		return p
+func (c *live) adjust(w *sequence.Wait, p promise.Kind, of promise.Records, effects []promise.Effect, complete bool) {
+	lacksEffects := !complete && c.saw.Tap.Connected() && (p != promise.AtMostOnce || len(effects) == 0)
+	if !lacksEffects || c.situation != nil || c.ownLimit() > 0 || c.hasHadFaults() || c.Now() > 3*promise.LongestPace {
+		return
 	}
-	holds := len(effects) == 0
-	for _, r := range of {
-		holds = holds || c.saw.Uncommitted(r)
+	if len(effects) == 0 || slices.ContainsFunc(of, c.saw.Uncommitted) {
+		w.Assumed.Effects = promise.LongestPace
 	}
-	if holds {
-		p.Effects = promise.LongestPace
-	}
-	return p
 }
 
 // limit returns Config.Limit. The default is longer for a slow service; a limit that the test has set stays as it is.

@@ -157,7 +157,7 @@ func (c *Cluster) endsEarly() bool { return c.Failed() && c.log.Fails[0].Key == 
 func (c *Cluster) complete(o testrun.Outcome) testrun.Outcome {
 	for _, s := range c.services {
 		c.tellEnds(s)
-		c.noteExits(s)
+		c.noteExits(s, o.Result.Virtual > 0)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -12,7 +12,7 @@ import (
 )
 
 // noteExits counts the errors with which a service has ended. A panic of a function is not among them, because it fails the test.
-func (c *Cluster) noteExits(s hosted) {
+func (c *Cluster) noteExits(s hosted, isFinished bool) {
 	var list []exits.Exit
 	for _, x := range xslices.Filter(s.Exits(), func(x bubble.Exit) bool { return x.Err != nil }) {
 		e := exits.Exit{At: x.At, Service: s.Name(), Machine: x.Machine, Cause: exits.Cause{Error: "an error", Message: x.Err.Error()}}
@@ -23,7 +23,7 @@ func (c *Cluster) noteExits(s hosted) {
 			list = append(list, e)
 		}
 	}
-	if p, ok := s.(*bubble.Program); ok && c.live.finished.Load() { // otherwise the run only repeats a failure
+	if p, ok := s.(*bubble.Program); ok && isFinished { // otherwise the run only repeats a failure
 		list = append(list, goprogram.CrashesInStops(p)...)
 	}
 	isJudged := len(list) > 0 && !c.Failed() // the simulation of a failed run may still go on
@@ -33,7 +33,7 @@ func (c *Cluster) noteExits(s hosted) {
 	if isJudged {
 		j.Tap, j.Faults, j.Working = c.saw.Tap, c.faultLog, c.saw.FirstRecord()
 		for i, e := range list {
-			if list[i] = j.Judge(e); c.live == nil { // simulated clients pass on errors that real ones retry
+			if list[i] = j.Judge(e); !c.cfg.Live { // simulated clients pass on errors that real ones retry
 				list[i].Under = nil
 			}
 		}

@@ -47,7 +47,7 @@ func (c *Cluster) rests(kind promise.Kind) {
 		f := c.observe().Rest(kind, c.calmed)
 		if f != nil {
 			if c.saw.BlameKafka(f); f.Weakness != nil {
-				c.broke(string(kind)+" "+where, string(kind), f)
+				c.broke(c.Now(), string(kind)+" "+where, string(kind), f)
 			}
 			c.violate(string(kind)+" "+where, where+": ", f, nil)
 		}

@@ -49,9 +49,9 @@ func newTest(name string, cfg Config, fn any) *testrun.Test {
 	case func(*Cluster) error:
 		x.Function = steppedFunction(f)
 	case func(*LiveCluster):
-		x.Function = liveFunction(func(c *Cluster) error { f(&LiveCluster{c}); return nil })
+		x.Function = liveFunction(func(c *Cluster) error { f(&LiveCluster{c, c.mode.(*live)}); return nil })
 	case func(*LiveCluster) error:
-		x.Function = liveFunction(func(c *Cluster) error { return f(&LiveCluster{c}) })
+		x.Function = liveFunction(func(c *Cluster) error { return f(&LiveCluster{c, c.mode.(*live)}) })
 	}
 	_, isLive := x.Function.(liveFunction)
 	if x.Config = cfg.internal().WithDefaults(isLive); child.Debugged() { // a breakpoint stops virtual time

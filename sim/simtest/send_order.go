@@ -26,7 +26,7 @@ import (
 func (c *Cluster) InSendOrder(topic string) {
 	c.call("InSendOrder of %s", topic)
 	c.outsideServices("InSendOrder")
-	if c.live != nil {
+	if c.cfg.Live {
 		c.misuse("InSendOrder needs simtest.Run: Trial can't see in which order a real client gets its records")
 	} else if c.Partitions(topic) == 0 {
 		c.misuse("InSendOrder: there is no topic %s", topic)

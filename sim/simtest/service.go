@@ -36,7 +36,7 @@ import (
 // only in this package's methods. [Run] describes what package time, log.Fatal and the testing.T do there.
 func (c *Cluster) Service(name string, replicas int, main func(p *Process) error) {
 	c.outsideServices("Service")
-	stepper, isRun := c.scheduler.(*stepper)
+	stepper, isRun := c.mode.(*stepper)
 	if !isRun {
 		c.misuse("a service on simulated clients needs simtest.Run; in Live, call LiveCluster.Service")
 	} else if replicas < 1 {

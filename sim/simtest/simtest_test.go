@@ -233,7 +233,7 @@ func TestShrinkingLeavesOutTheFunctionsFaultsAndThePlans(t *testing.T) {
 		t.Errorf("%d runs, faults left in the plan:\n%sleft out of the function: %v", used, small.Plan.Faults, small.Skip)
 	}
 	again := r.Repeat(small, "")
-	told := again.Faults(9, used)
+	told := again.FaultsExcept(9, used, nil)
 	if len(again.Struck()) != 2 || !strings.Contains(told, "the leader of orders-0 (n") || !strings.Contains(told, "2 faults injected (shrunk from 9 in") {
 		t.Errorf("it tells:\n%s", told)
 	}

@@ -97,11 +97,8 @@ func (s *situation) Invalid(err error) {
 	s.c.failed(testrun.Failure{Key: testrun.SituationKey, At: s.Stage.Now(), Text: err.Error()})
 }
 
-func (s *situation) Requests(class string) (n int) {
-	for _, v := range s.c.hosted() {
-		n += rounds.SentRequests(s.replicas.Tap, v.Machines(), class)
-	}
-	return n
+func (s *situation) Requests(class string) int {
+	return rounds.SentRequests(s.replicas.Tap, machinesOf(s.c.hosted()), class)
 }
 
 func (s *situation) Hit(_ *rounds.Injection, f faults.Fault, _ []string) bool {
@@ -160,9 +157,7 @@ func (c *Cluster) awaitSituation() {
 	if s := c.situation; s != nil {
 		c.pollUntil(func() bool { return !s.Waits() && c.Now() >= s.Until })
 	}
-	if c.live != nil {
-		c.live.awaitStops()
-	}
+	c.awaitStops()
 }
 
 // pollUntil waits for a condition that reads the simulation.
@@ -205,7 +200,7 @@ func (s *situation) checkReplicas() {
 	})
 	defer c.own()()
 	if f := s.replicas.Dead(began, c.Now()); f != nil {
-		c.broke(f.Key(), "the membership of "+f.Replica, f)
+		c.broke(c.Now(), f.Key(), "the membership of "+f.Replica, f)
 		c.violate(f.Key(), "", f, nil)
 	}
 }

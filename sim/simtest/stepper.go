@@ -11,10 +11,13 @@ import (
 	"trial/faults"
 	"trial/sim/internal/aiming"
 	"trial/sim/internal/virtualtime"
+	"trial/sim/report"
+	"trial/sim/service/promise"
+	"trial/sim/service/sequence"
 	"trial/sim/verdict"
 )
 
-// stepper is the scheduler of Run. The test function steps the simulation whenever it waits, and the services run between two events.
+// stepper is the mode of Run. The test function steps the simulation whenever it waits, and the services run between two events.
 type stepper struct {
 	*Cluster
 	clock     *virtualtime.Clock // nil if package time stays real
@@ -28,7 +31,7 @@ type stepper struct {
 
 func newStepper(c *Cluster) *stepper {
 	s := &stepper{Cluster: c, replicas: map[string]*replica{}}
-	c.scheduler = s
+	c.mode = s
 	return s
 }
 
@@ -135,3 +138,25 @@ func (c *stepper) addEffect(e *Effects, id string) {
 	e.add(id, c.atCall(faults.Before))
 	c.atCall(faults.After)
 }
+
+func (c *stepper) atomically(f func()) error {
+	f()
+	return nil
+}
+
+// adjust makes no LastWait without services, because only the test function itself could then add an effect.
+func (c *stepper) adjust(w *sequence.Wait, p promise.Kind, _ promise.Records, _ []promise.Effect, _ bool) {
+	w.Hasty, w.Patient = p == promise.AtMostOnce, w.Patient && len(c.hosted()) > 0
+}
+
+// Only real clients need these steps.
+func (*stepper) untapped() []*Producer                                { return nil }
+func (*stepper) faultBegan(faults.Fault, []string)                    {}
+func (*stepper) awaitStops()                                          {}
+func (*stepper) awaitGivenOutage()                                    {}
+func (*stepper) forgetGiven()                                         {}
+func (*stepper) recovered()                                           {}
+func (*stepper) exposed(wait func() error) error                      { return wait() }
+func (*stepper) held(sequence.Comparison)                             {}
+func (*stepper) stalledGoroutines(*promise.Failure) report.Lines      { return nil }
+func (*stepper) checkResumed(*Effects, promise.Kind, promise.Records) {}

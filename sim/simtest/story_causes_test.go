@@ -128,7 +128,7 @@ func TestACompoundFaultIsListedAsItsSteps(t *testing.T) {
 				shop.Send("orders", "", "order")
 				c.RunFor(20 * time.Second)
 			})
-			list := o.Faults(1, 0)
+			list := o.FaultsExcept(1, 0, nil)
 			hasInOrder(t, list, append([]string{"^1 fault"}, steps...)...)
 			if strings.Contains(list, fault) {
 				t.Errorf("the list has the fault syntax:\n%s", list)

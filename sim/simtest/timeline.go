@@ -112,13 +112,13 @@ func (r *recorder) page(c *Cluster, o *testrun.Outcome) *promise.Page {
 		}
 	}
 	// The clients of Run have two histories, with different ids of records. The rules read their own, and the promises that of the tap.
-	if c.live == nil && c.found == nil {
+	if !c.cfg.Live && c.found == nil {
 		p.Sent = sentBy(c.producers)
 		return p
 	}
 	tapped := map[int32]bool{}
 	for e := range c.saw.Tap.History.All() {
-		tapped[e.Client] = c.live == nil
+		tapped[e.Client] = !c.cfg.Live
 	}
 	r.rec.History = slices.DeleteFunc(r.rec.History, func(e history.Event) bool { return tapped[e.Client] })
 	p.Witness, p.Found = c.saw, c.found

@@ -1,11 +1,6 @@
 package simtest
 
-import (
-	"slices"
-
-	"trial/internal/data/xslices"
-	"trial/sim/verdict"
-)
+import "slices"
 
 // SendTombstone is Send for a record with a null value; Send with the value "" sends an empty one. In a topic with
 // cleanup.policy=compact, compaction removes the key's earlier records, and after delete.retention.ms the tombstone too.
@@ -46,7 +41,5 @@ func (e *Effects) noteTombstoneGap(nothingLeft bool) {
 	if nothingLeft {
 		c.misuse("%s", text)
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.seen.Gaps = xslices.AppendNew(c.seen.Gaps, verdict.Shortfall{Subject: "tombstones of " + e.name, Text: text})
+	c.noteGap("tombstones of "+e.name, text)
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"trial/internal/data/xslices"
+	"trial/sim/internal/child"
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/testrun"
 	"trial/sim/internal/usercode"
@@ -40,14 +41,14 @@ func (c *Cluster) violate(key, place string, f *promise.Failure, code report.Lin
 // indented joins lines, and indents all but the first.
 func indented(lines ...[]string) string { return strings.Join(slices.Concat(lines...), "\n  ") }
 
-// stalledGoroutines returns where a stalled service of Live waits in the user's code. Other failures get no lines.
-func (c *Cluster) stalledGoroutines(f *promise.Failure) (l report.Lines) {
+// stalledGoroutines returns where a stalled service waits in the user's code. Other failures get no lines.
+func (c *live) stalledGoroutines(f *promise.Failure) (l report.Lines) {
 	why := f.Explanation()
-	if c.live == nil || f.Weakness != nil || !why.Waits && (f.Kind != promise.Stopped || f.Replica == "") {
+	if f.Weakness != nil || !why.Waits && (f.Kind != promise.Stopped || f.Replica == "") {
 		return nil
 	}
 	machine := cmp.Or(why.Owes, f.Replica)
-	stacks := c.test.StacksBelow(c.live.mainGoroutine(machine))
+	stacks := c.test.StacksBelow(c.mainGoroutine(machine))
 	if len(stacks) > 0 && c.stage.Up(machine) {
 		l.Add("", "the goroutines of "+machine+":")
 		l.AddIndented(stacks...)
@@ -82,10 +83,10 @@ func (c *Cluster) noteAssertion(key string) {
 	c.noteMistake(key, testrun.OwnMistake(strings.Join(places, ", called from "), c.log.Script.Tally))
 }
 
-// measureStandstill notes how long the records of a promise have stood still under faults. The process of a live run does not know
+// measureStandstill notes how long the records of a promise have stood still under faults. A child process does not know
 // whether go test keeps artifacts.
 func (c *Cluster) measureStandstill(b *promise.Check) {
-	if c.live == nil && !gotest.KeepsArtifacts() {
+	if child.RunDir == "" && !gotest.KeepsArtifacts() {
 		return
 	}
 	c.mu.Lock()

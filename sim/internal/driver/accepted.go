@@ -52,9 +52,9 @@ func (r *Runner) withoutAccepted(a testrun.Attempt, o testrun.Outcome) testrun.O
 	if a.Tolerance == nil || len(o.Struck()) == 0 {
 		return o
 	}
-	isNew, byKey := func(e baseline.Entry) bool { return len(a.Tolerance.Mistakes.Accepting(a.Tolerance.Entry(e))) == 0 }, map[string][]baseline.Entry{}
+	byKey := map[string][]baseline.Entry{}
 	for _, key := range o.Keys() {
-		byKey[key] = xslices.Filter(r.MistakesAt(&o, key), isNew)
+		byKey[key] = xslices.Filter(r.MistakesAt(&o, key), a.Tolerance.IsNew)
 	}
 	if fails := xslices.Filter(o.Fails, func(f testrun.Failure) bool { return len(byKey[f.Key]) > 0 }); len(fails) > 0 {
 		o.Fails, o.Mistakes = fails, byKey

@@ -43,7 +43,7 @@ func CheckEngine(t *testing.T, cfg testconfig.Config, scenarios []string) {
 			t.Fatal(escape.Text(err.Error()))
 		}
 	}
-	r := &Runner{Test: &testrun.Test{Config: cfg, Name: t.Name(), Call: gotest.CountCall(t)}, Totals: &Totals{}}
+	r := &Runner{Test: &testrun.Test{Config: cfg, Name: t.Name(), Call: gotest.CountCall(t)}, totals: &totals{}}
 	c := &engineCheck{Executor: r.NewExecutor(t)}
 	c.Search.Executor, c.Search.Observer = c, c
 	c.RunAll()

@@ -50,7 +50,7 @@ func (x *Executor) tryKept() {
 	s := x.Search
 	x.planReplayOrKept()
 	x.drive(func() { s.Run(x.Ctx) })
-	s.Calm, s.Kept, s.MayKill = nil, nil, x.Config.Live && x.repeats() && x.Config.MayKill()
+	s.Calm, s.Kept, s.MayKill = nil, nil, x.repeatsInProcesses() && x.Config.MayKill()
 }
 
 // tryChosen continues the search with some inputs.

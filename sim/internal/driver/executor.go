@@ -220,11 +220,9 @@ func (x *Executor) execute(a search.Attempt, run *Ran, stop <-chan struct{}) {
 }
 
 // RunAndCompare runs an attempt. To check determinism, it reruns every failure and a sample of the passes, and compares the results.
-// One of the two runs is screened, and in Run also hasty.
+// One of the two runs is screened.
 func (x *Executor) RunAndCompare(run *Ran, a testrun.Attempt) {
-	first, second := a, a
-	first.Screened, second.Screened = !run.In.twice && x.mayScreen(), run.In.twice && x.mayScreen()
-	first.Hasty, second.Hasty = first.Screened && !x.Config.Live, second.Screened && !x.Config.Live
+	first, second := x.screened(a, !run.In.twice), x.screened(a, run.In.twice)
 	run.Outcome = x.Traced(nil, first, x.firstFiles(run.In))
 	if !x.Config.Live && run.Key() != "" && run.CutShort == 0 { // nothing can interrupt the second run
 		defer gotest.PrintAtTimeout(x.root, run.Printed(0).String(), x.replayLine(run.In))()
@@ -333,7 +331,7 @@ func (x *Executor) adoptPace(p service.Pace) {
 // commit. The search does not get the window, because an accepted mistake would then cover more than its listed situations.
 func (x *Executor) withWindow(in Input) Input {
 	kill := service.Schedule{in.Round}.Sudden()
-	if kill == nil || x.procs == nil || !x.repeats() { // a debugger must see only the run that fails
+	if kill == nil || !x.repeatsInProcesses() { // a debugger must see only the run that fails
 		return in
 	}
 	plain := in

@@ -132,15 +132,14 @@ func (w *fuzzWorker) fuzz(t *testing.T, seed uint64, choices []byte) {
 	t.Helper()
 	w.allowF()
 	in, isOwn := w.next(seed, choices)
-	in.must(t)
+	if in.err != nil {
+		t.Fatal(escape.Text(in.err.Error()))
+	}
 	in = w.inputFor(in.Planned())
 	if w.procs != nil {
 		w.procs.Deadline = time.Now().Add(fuzzerPatience)
 	}
-	quick := in.Attempt
-	quick.Screened = !in.twice && w.mayScreen()
-	quick.Hasty = quick.Screened && !w.Config.Live
-	o := w.once(t, quick)
+	o := w.once(t, w.screened(in.Attempt, !in.twice))
 	if o.Screened && (o.Key() != "" || o.CutShort > 0) && !o.EndsTest() { // the fuzzer may end before the next input
 		o = w.once(t, in.Attempt)
 	}

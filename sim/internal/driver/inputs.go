@@ -40,13 +40,6 @@ type Input struct {
 	hasDraws           bool // of rapid, before the call of its function
 }
 
-func (in *Input) must(t *testing.T) {
-	t.Helper()
-	if in.err != nil {
-		t.Fatal(escape.Text(in.err.Error()))
-	}
-}
-
 // InputOf returns the input of a seed, with its random faults.
 func (r *Runner) InputOf(seed uint64) Input {
 	p, err := r.Config.PlanOf(seed)

@@ -72,9 +72,9 @@ func (r *Runner) showFailure(in Input, o *testrun.Outcome, state overview.State,
 		}
 		s.Kind, s.Subject = string(promise.NotWorking), o.Key()
 	}
-	s.Warning, s.Rows, s.Promise = state == overview.Warned, []string{cmp.Or(in.name, coverage.WithoutFaults)}, cmp.Or(o.BrokenClaim, CheckOf(o.Key()))
+	s.Warning, s.Rows, s.Promise = state == overview.Warned, []string{cmp.Or(in.name, coverage.WithoutFaults)}, cmp.Or(o.BrokenClaim, checkOf(o.Key()))
 	s.AddText("Further failures", xslices.Map(o.Fails[1:], testrun.Failure.String)...)
-	s.AddText("Faults", o.Faults(0, 0))
+	s.AddText("Faults", o.FaultsExcept(0, 0, nil))
 	s.AddText("Stacks", o.Stack...)
 	s.AddText("Output", slices.Concat(o.Ends, o.Lines, o.Output[max(0, len(o.Output)-testrun.FewLines):])...)
 	s.AddCommand("Replay", r.replayLine(in))
@@ -83,8 +83,8 @@ func (r *Runner) showFailure(in Input, o *testrun.Outcome, state overview.State,
 	r.shown.Stories = append(r.shown.Stories, s)
 }
 
-// CheckOf names the check that has failed with a key, for the page's list of guarantees. It is "" for a crash or a misuse.
-func CheckOf(key string) string {
+// checkOf names the check that has failed with a key, for the page's list of guarantees. It is "" for a crash or a misuse.
+func checkOf(key string) string {
 	switch {
 	case key == testrun.LosslessKey:
 		return "Config.Lossless"
@@ -98,7 +98,7 @@ func CheckOf(key string) string {
 
 // warnOfFailed adds the warning of a failed run that does not fail the test, and returns its text. It repeats that run for its timeline.
 func (r *Runner) warnOfFailed(t testing.TB, in Input, o *testrun.Outcome, w report.Warning) string {
-	r.Warnings = append(r.Warnings, w)
+	r.warnings = append(r.warnings, w)
 	if gotest.KeepsArtifacts() {
 		files := r.files(t, in.Plan.Seed, in.Variables())
 		if r.repeats() && r.shown.HasRoom(true) {

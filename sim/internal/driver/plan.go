@@ -102,7 +102,7 @@ func (x *Executor) PlanRuns() {
 		s.Count = gotest.ShortSeeds
 	}
 	p.Seed, p.Selection = s.Seed(0), x.Config.Selection()
-	p.MayKill = x.Config.Live && x.repeats() && (len(p.Selection) > 0 || x.Config.MayKill() && !s.Single)
+	p.MayKill = x.repeatsInProcesses() && (len(p.Selection) > 0 || x.Config.MayKill() && !s.Single)
 	p.Seeds = search.Seeds{Count: s.Count, Least: s.Count, For: s.Time, Draw: func(i int) search.Attempt {
 		in := x.asSeed(x.InputOf(s.Seed(i)), i)
 		in.isLast = i == min(s.Count, firstSeeds)-1

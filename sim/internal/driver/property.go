@@ -28,9 +28,9 @@ var properties sync.Map
 func runnerOfCase(x *testrun.Test) *Runner {
 	r, c := NewRunner(x), x.Case
 	c.Test.Helper()
-	earlier, known := properties.LoadOrStore(c.Test, r.Totals)
+	earlier, known := properties.LoadOrStore(c.Test, r.totals)
 	if known {
-		r.Totals = earlier.(*Totals)
+		r.totals = earlier.(*totals)
 	} else if child.RunDir == "" {
 		begun := time.Now()
 		c.Test.Cleanup(lessgc.Borrow())
@@ -41,7 +41,7 @@ func runnerOfCase(x *testrun.Test) *Runner {
 				return
 			}
 			if r.emptyCases == r.Passes && r.Passes > 1 { // rapid has failed the test, without the reason
-				for _, complaint := range r.Complaints(c.Test) {
+				for _, complaint := range r.complaints(c.Test) {
 					c.Test.Log(escape.Text(complaint.Text))
 				}
 			}

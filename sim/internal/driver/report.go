@@ -123,7 +123,7 @@ func (r *Runner) Describe(a testrun.Attempt, o, was *testrun.Outcome, how Shrink
 	l.Add("config", r.Settings(a))
 	l = append(l, testrun.EngineLimits(a.Plan.Engine, o.Result.Notes)...)
 	shown := l.Text(report.Layout{})
-	l.Add("log", xslices.Filter(o.Ends, func(line string) bool { return !ShowsEvent(shown, line) })...)
+	l.Add("log", xslices.Filter(o.Ends, func(line string) bool { return !showsEvent(shown, line) })...)
 	l.Add("log", o.Lines...)
 	l.Add("output", o.Output[max(0, len(o.Output)-testrun.FewLines):]...)
 	return l
@@ -166,8 +166,8 @@ const PageName = "timeline.html"
 
 func count(n int, what string) string { return phrase.Count(n, what) }
 
-// ShowsEvent reports whether a report has an event with the time and the text of a log line. Events pad their times with zeros.
-func ShowsEvent(shown, line string) bool {
+// showsEvent reports whether a report has an event with the time and the text of a log line. Events pad their times with zeros.
+func showsEvent(shown, line string) bool {
 	when, text, _ := strings.Cut(line, "  ")
 	at, err := time.ParseDuration(when)
 	return err == nil && strings.Contains(shown, " "+promise.When(at)+"  "+text+"\n")

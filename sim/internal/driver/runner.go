@@ -28,7 +28,7 @@ func Test(t *testing.T, x *testrun.Test) {
 // Runner makes the runs of one test.
 type Runner struct {
 	*testrun.Test
-	*Totals
+	*totals
 	procs *child.Processes // nil if the runs happen in this process
 	Seeds gotest.Seeds
 
@@ -39,7 +39,7 @@ type Runner struct {
 
 // NewRunner returns a runner whose runs happen in this process.
 func NewRunner(x *testrun.Test) *Runner {
-	r := &Runner{Test: x, Totals: &Totals{}}
+	r := &Runner{Test: x, totals: &totals{}}
 	if x.Config.Plan != nil {
 		x.Config.Plan = r.watching(x.Config.Plan)
 	}
@@ -107,7 +107,10 @@ func (r *Runner) here(t testing.TB, a testrun.Attempt) (o testrun.Outcome) {
 const weakRuntime = "deterministic runtime"
 
 // repeats reports whether a second run of an attempt is the same.
-func (r *Runner) repeats() bool { return !r.Config.Live || r.procs.Deterministic() && r.procs != nil }
+func (r *Runner) repeats() bool { return !r.Config.Live || r.repeatsInProcesses() }
+
+// repeatsInProcesses reports whether each run has a child process with the deterministic runtime, as control runs and sudden kills need.
+func (r *Runner) repeatsInProcesses() bool { return r.procs != nil && r.procs.Deterministic() }
 
 // RepeatWhole is Repeat with all final checks.
 func (r *Runner) RepeatWhole(a testrun.Attempt) testrun.Outcome { return r.Repeat(a, "") }

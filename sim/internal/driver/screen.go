@@ -19,6 +19,13 @@ func (r *Runner) mayScreen() bool {
 	return !r.Config.TestsBrokers() && r.repeats() && !r.isSingle && r.Screening.Repeated.Load() < tolerated+r.Screening.runs.Load()/8
 }
 
+// screened returns an attempt that is screened if that is wanted and allowed. In Run it is then also hasty.
+func (r *Runner) screened(a testrun.Attempt, isWanted bool) testrun.Attempt {
+	a.Screened = isWanted && r.mayScreen()
+	a.Hasty = a.Screened && !r.Config.Live
+	return a
+}
+
 // needsAllRules reports whether a run was screened, and has a failure, a warning or a sign of loss.
 func (r *Runner) needsAllRules(o *testrun.Outcome) bool {
 	if !o.Screened {

@@ -11,7 +11,6 @@ import (
 	"trial/sim/internal/testrun"
 	"trial/sim/internal/usercode"
 	"trial/sim/linux/exits"
-	"trial/sim/service/baseline"
 )
 
 // A real process begins with fresh package variables. So a panic or a standstill says nothing about the service if it disappears in a
@@ -28,7 +27,7 @@ var controls = []sharedmem.Order{
 
 // blameVariables replaces a failure that comes from shared variables. It examines each key once, because another failure ends the test anyway.
 func (r *Runner) blameVariables(a testrun.Attempt, o *testrun.Outcome) {
-	if r.procs == nil || !r.procs.Deterministic() || o.Starts < 2 || o.Frames == nil && !o.StandsStill || o.EndsTest() || r.accepts(a, o) {
+	if !r.repeatsInProcesses() || o.Starts < 2 || o.Frames == nil && !o.StandsStill || o.EndsTest() || r.accepts(a, o) {
 		return
 	}
 	why, known := r.blamed.Load(o.Key())
@@ -43,9 +42,7 @@ func (r *Runner) blameVariables(a testrun.Attempt, o *testrun.Outcome) {
 
 // accepts reports whether the user has accepted the first failure of a run.
 func (r *Runner) accepts(a testrun.Attempt, o *testrun.Outcome) bool {
-	return a.Tolerance != nil && !slices.ContainsFunc(r.MistakesAt(o, o.Key()), func(e baseline.Entry) bool {
-		return len(a.Tolerance.Mistakes.Accepting(a.Tolerance.Entry(e))) == 0
-	})
+	return a.Tolerance != nil && !slices.ContainsFunc(r.MistakesAt(o, o.Key()), a.Tolerance.IsNew)
 }
 
 // compareWithFresh says which variables cause a failure, or "".

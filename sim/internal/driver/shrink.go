@@ -131,23 +131,19 @@ type shrinker struct {
 func (s *shrinker) passes(o *testrun.Outcome) {
 	if s.r.Config.Live {
 		s.order()
-	}
-	s.situation()
-	if s.r.Config.Live {
-		s.few(o)
-		if len(s.best.Plan.Faults) <= 1 {
+		s.situation()
+		if s.few(o); len(s.best.Plan.Faults) <= 1 {
 			s.smaller(o.Script.Sizes)
 		}
 	} else {
+		s.situation()
 		s.oneSide(o)
 	}
 	s.called()
 	s.fewer()
 	s.called()
 	s.milder()
-	if s.r.Config.Live {
-		s.smaller(o.Script.Sizes)
-	}
+	s.smaller(o.Script.Sizes) // only a LiveCluster has sizes
 }
 
 // try reports whether an attempt shows the same mistake, and keeps it in this case.

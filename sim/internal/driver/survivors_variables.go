@@ -28,7 +28,7 @@ func (r *Runner) checkVariables(t testing.TB, a testrun.Attempt, o *testrun.Outc
 	kind := fmt.Sprint("reset ", o.Redelivered)
 	isDone := slices.Contains(r.examined, variablesSubject) || xslices.Count(r.examined, func(k string) bool { return k == kind }) >= mostResets
 	subject := "memory of " + promise.ServiceOf(o.Ended) // as for a survivor
-	if isDone || slices.Contains(r.examined, subject) || o.Ended == "" || r.procs == nil || !r.procs.Deterministic() {
+	if isDone || slices.Contains(r.examined, subject) || o.Ended == "" || !r.repeatsInProcesses() {
 		return
 	}
 	r.examined = append(r.examined, kind)

@@ -17,8 +17,8 @@ import (
 	"trial/sim/verdict"
 )
 
-// Totals is what the runs of one test have shown so far.
-type Totals struct {
+// totals is what the runs of one test have shown so far.
+type totals struct {
 	account    coverage.Account[*testrun.Failure]
 	claims     []testrun.Claim // the first one of each name
 	Passes     int
@@ -32,14 +32,14 @@ type Totals struct {
 	hasServers bool // a run has used a real server
 	weakAcks   bool
 	Unshared   []string       // Seen.SkippedShares of the first run that has any
-	Incomplete []string       // runs that Go's own runtime could not complete, each with the reason
+	incomplete []string       // runs that Go's own runtime could not complete, each with the reason
 	Skipped    int            // runs
 	facts      verdict.Facts  // beside those of the search
 	file       *baseline.List // see mistakes
 	accepted   []string       // the ids of baseline entries, once for each run that needed one
 	offers     baseline.List
-	Warnings   []report.Warning
-	Warned     []string    // the lines that were printed
+	warnings   []report.Warning
+	warned     []string    // the lines that were printed
 	calls      []*caseCall // of gen.Run
 	examined   []string    // the kinds of survivors, once for each examined run, and the subjects of their shortfalls
 	blamed     sync.Map    // see blameVariables
@@ -105,7 +105,7 @@ func (r *Runner) Passed(t testing.TB, a testrun.Attempt, o *testrun.Outcome) {
 func (r *Runner) warnOfGap(t testing.TB, s verdict.Shortfall) {
 	t.Helper()
 	text := "INCOMPLETE: " + s.Text
-	if !slices.Contains(r.Warned, text) {
+	if !slices.Contains(r.warned, text) {
 		r.showFinding(text, string(baseline.Incomplete), s.Subject, true)
 	}
 	r.printWarning(t, text)

@@ -38,19 +38,14 @@ func (r *Runner) IsFinding(a testrun.Attempt, o *testrun.Outcome, run func(testr
 func (x *Executor) tellFinding(t testing.TB, judged *search.Outcome) {
 	t.Helper()
 	in, o := RanOf(judged).In, &RanOf(judged).Outcome
-	isFirst := !slices.ContainsFunc(x.Warnings, isAboutKafka)
+	isFirst := !slices.ContainsFunc(x.warnings, isAboutKafka)
 	if isFirst && x.Config.Strict && !in.final && x.Config.ShrinkRuns > 0 && x.repeats() {
 		if small, again, _ := x.Shrink(judged, x.RepeatWhole); again != nil && again.Key() == o.Key() {
 			in.Attempt, o = small, again
 		}
 	}
-	x.skip = x.warnOfFailed(t, in, o, x.warningOfFinding(in, o))
-}
-
-// warningOfFinding returns the warning for a run for which IsFinding holds.
-func (r *Runner) warningOfFinding(in Input, o *testrun.Outcome) report.Warning {
 	kind := string(o.Fails[0].Weakness.Kind)
-	return r.warningOf(in, o, report.Cause{Code: kind, Known: kind}, identity.NoHarmShown)
+	x.skip = x.warnOfFailed(t, in, o, x.warningOf(in, o, report.Cause{Code: kind, Known: kind}, identity.NoHarmShown))
 }
 
 func isAboutKafka(w report.Warning) bool { return baseline.Entry{Known: w.Known}.IsWeakness() }

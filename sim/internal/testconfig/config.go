@@ -57,20 +57,15 @@ func (c Config) WithDefaults(live bool) Config {
 	if live {
 		c.FaultsFor = cmp.Or(c.FaultsFor, time.Minute)
 	}
-	def := func(n *int, v int) {
-		if *n == 0 {
-			*n = v
-		}
-	}
 	if c.Engine != nil {
 		c.Engine = LoadedOnce(sync.OnceValues(c.Engine.Load))
 	}
 	if e, _ := c.LoadEngine(); e != nil { // the plan has the error
-		def(&c.Brokers, min(int(e.MaxBrokers), plan.DefaultBrokers))
+		c.Brokers = cmp.Or(c.Brokers, min(int(e.MaxBrokers), plan.DefaultBrokers))
 	}
-	def(&c.Brokers, plan.DefaultBrokers)
+	c.Brokers = cmp.Or(c.Brokers, plan.DefaultBrokers)
 	if n := c.partitions(); n > manyPartitions && c.ShrinkTime == 0 && !c.RealBrokers() {
-		def(&c.ShrinkRuns, max(20, 100*manyPartitions/n))
+		c.ShrinkRuns = cmp.Or(c.ShrinkRuns, max(20, 100*manyPartitions/n))
 	}
 	c.Minimizes = c.ShrinkRuns == 0 && c.ShrinkTime == 0 && !c.RealBrokers()
 	seeds, shrinkTime := 10, 4*time.Hour
@@ -79,19 +74,15 @@ func (c Config) WithDefaults(live bool) Config {
 	}
 	if c.RealBrokers() {
 		seeds = 1
-		def(&c.ShrinkRuns, 5)
+		c.ShrinkRuns = cmp.Or(c.ShrinkRuns, 5)
 	}
 	if c.SeedsFor == 0 {
-		def(&c.Seeds, seeds)
+		c.Seeds = cmp.Or(c.Seeds, seeds)
 	}
-	def(&c.ShrinkRuns, 100)
-	if c.FaultsFor == 0 {
-		c.FaultsFor = time.Duration(plan.DefaultFor)
-	}
+	c.ShrinkRuns = cmp.Or(c.ShrinkRuns, 100)
+	c.FaultsFor = cmp.Or(c.FaultsFor, time.Duration(plan.DefaultFor))
 	c.ShrinkTime, c.Patience = cmp.Or(c.ShrinkTime, shrinkTime), cmp.Or(c.Patience, 10*time.Second)
-	if c.Limit == 0 {
-		c.Limit = DefaultLimit // an idempotent producer of Java may need delivery.timeout.ms twice
-	}
+	c.Limit = cmp.Or(c.Limit, DefaultLimit) // an idempotent producer of Java may need delivery.timeout.ms twice
 	return c
 }
 

@@ -100,6 +100,9 @@ func (t *Tolerance) Entry(e baseline.Entry) baseline.Entry {
 	return e
 }
 
+// IsNew reports whether no baseline entry accepts a failure of this run.
+func (t *Tolerance) IsNew(e baseline.Entry) bool { return len(t.Mistakes.Accepting(t.Entry(e))) == 0 }
+
 // ShapedPlan returns the plan with the brokers and partitions that the round of the attempt names.
 func (a Attempt) ShapedPlan() plan.Plan {
 	p := a.Plan

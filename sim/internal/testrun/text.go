@@ -95,10 +95,8 @@ func (o *Outcome) CodeLine() string {
 	return strings.Join(codes, ", ") + " (set Config.WantCode to expect this failure)"
 }
 
-// Faults counts and lists the faults of a failure. used counts the runs of shrinking, or is -1 without it.
-func (o *Outcome) Faults(before, used int) string { return o.FaultsExcept(before, used, nil) }
-
-// FaultsExcept is faults, but does not list those that are shown already.
+// FaultsExcept counts the faults of a failure, and lists those that aren't shown already. used counts the runs of shrinking, or is -1
+// without it.
 func (o *Outcome) FaultsExcept(before, used int, shown promise.Faults) string {
 	n := len(o.Struck())
 	if n == 0 && (before == 0 || used <= 0) {
