@@ -22,40 +22,9 @@ func (w *watch) onFact(at clock.Instant, node engine.NodeID, _ engine.Incarnatio
 	}
 	name := w.stage.NodeName(node)
 	switch f := f.(type) {
-	case view.Appended:
-		if p := w.partition(f.TP); p != "" {
-			w.changes++
-			w.tail(name, p).add(f.Data, f.Last+1)
-		}
-	case view.HWMoved:
-		if p := w.partition(f.TP); p != "" {
-			w.tail(name, p).hw = f.To
-		}
-	case view.LogStartMoved:
-		if p := w.partition(f.TP); p != "" {
-			w.tail(name, p).start = f.To
-		}
-	case view.Truncated:
-		if p := w.partition(f.TP); p != "" {
-			w.tail(name, p).cut(f.To)
-			if f.End > f.To {
-				w.add(Event{At: us(at), Text: fmt.Sprintf("%s removes %s from %s, because its leader does not have them", name, phrase.Count(f.End-f.To, "record"), p), Tone: "bad", Node: name, Partition: p})
-			}
-		}
-	case view.LogOpened:
-		if p := w.partition(f.TP); p != "" {
-			t := w.tail(name, p)
-			t.cut(f.End)
-			t.start, t.hw, t.end = f.Start, f.HW, f.End
-		}
-	case view.BecameLeader:
-		if p := w.partition(f.TP); p != "" {
-			w.marks = append(w.marks, Mark{At: us(at), Text: name + " leads " + p, Kind: "election"})
-			w.add(Event{At: us(at), Text: fmt.Sprintf("%s leads %s, leader epoch %d", name, p, f.LeaderEpoch), Node: name, Partition: p})
-			all := w.index.Named(f.TP).Elections
-			if loss := w.lossAt(all[len(all)-1]); loss != "" {
-				w.add(Event{At: us(at), Text: loss, Tone: "bad", Node: name, Partition: p})
-			}
+	case view.PartitionFact:
+		if p := w.partition(f.About()); p != "" {
+			w.onLog(at, name, p, f)
 		}
 	case view.QuorumRole:
 		if f.Role == "leader" && f.Epoch > w.quorum {
@@ -66,6 +35,35 @@ func (w *watch) onFact(at clock.Instant, node engine.NodeID, _ engine.Incarnatio
 		w.onShare(at, &f)
 	default:
 		w.onGroup(at, f)
+	}
+}
+
+// onLog follows the log of a partition on one broker.
+func (w *watch) onLog(at clock.Instant, name, p string, f view.PartitionFact) {
+	switch f := f.(type) {
+	case view.Appended:
+		w.changes++
+		w.tail(name, p).add(f.Data, f.Last+1)
+	case view.HWMoved:
+		w.tail(name, p).hw = f.To
+	case view.LogStartMoved:
+		w.tail(name, p).start = f.To
+	case view.Truncated:
+		w.tail(name, p).cut(f.To)
+		if f.End > f.To {
+			w.add(Event{At: us(at), Text: fmt.Sprintf("%s removes %s from %s, because its leader does not have them", name, phrase.Count(f.End-f.To, "record"), p), Tone: "bad", Node: name, Partition: p})
+		}
+	case view.LogOpened:
+		t := w.tail(name, p)
+		t.cut(f.End)
+		t.start, t.hw, t.end = f.Start, f.HW, f.End
+	case view.BecameLeader:
+		w.marks = append(w.marks, Mark{At: us(at), Text: name + " leads " + p, Kind: "election"})
+		w.add(Event{At: us(at), Text: fmt.Sprintf("%s leads %s, leader epoch %d", name, p, f.LeaderEpoch), Node: name, Partition: p})
+		all := w.index.Named(f.TP).Elections
+		if loss := w.lossAt(all[len(all)-1]); loss != "" {
+			w.add(Event{At: us(at), Text: loss, Tone: "bad", Node: name, Partition: p})
+		}
 	}
 }
 

@@ -10,11 +10,11 @@ import (
 
 	"trial/client"
 	"trial/clock"
-	"trial/engine/kafka/view"
 	"trial/internal/data/xslices"
 	"trial/internal/kafka/xkerr"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scripted"
+	"trial/sim/report/recording"
 )
 
 // Events that only some stories expect; see Story.expects. Kafka's error codes are such events, too, by their names.
@@ -78,16 +78,10 @@ func (r *Run) refusals() (texts []string) {
 
 // deletions describes what retention and compaction did to the topics of the story, also before the final read.
 func (r *Run) deletions() (texts []string) {
+	words := map[recording.BrokerKind]string{recording.Deleted: "Retention deleted records of ", recording.Compacted: "The log cleaner compacted "}
 	for _, f := range r.Recording.Facts {
-		text, topic := "", ""
-		switch f := f.Fact.(type) {
-		case view.LogStartMoved:
-			text, topic = "Retention deleted records of ", f.Topic
-		case view.LogCleaned:
-			text, topic = "The log cleaner compacted ", f.Topic
-		}
-		if text += topic + "."; topic != "" && !internal(topic) && !slices.Contains(texts, text) {
-			texts = append(texts, text)
+		if e := recording.BrokerEventOf(0, "", f.Fact); words[e.Kind] != "" && !internal(e.In.Topic) {
+			texts = xslices.AppendNew(texts, words[e.Kind]+e.In.Topic+".")
 		}
 	}
 	return texts

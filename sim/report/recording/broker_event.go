@@ -59,6 +59,8 @@ func BrokerEventOf(at time.Duration, node string, fact engine.Fact) BrokerEvent 
 		e.Kind, e.In, e.Offset = Recovered, PartitionOf(f.TP), f.End
 	case view.LogStartMoved:
 		e.Kind, e.In, e.Offset = Deleted, PartitionOf(f.TP), f.To
+	case view.LogCleaned:
+		e.Kind, e.In, e.Offset = Compacted, PartitionOf(f.TP), f.To
 	case view.PartitionRegistered:
 		e.Kind, e.In, e.Offset, e.Node, e.InSync = ISRChanged, PartitionOf(f.TP), f.Offset, fmt.Sprint("n", f.Leader), len(f.ISR)
 	case view.GroupRebalanceStarted:

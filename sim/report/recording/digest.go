@@ -78,14 +78,6 @@ func (d *Digest) AddFact(now clock.Instant, node string, fact engine.Fact) {
 		d.ShareMoves = append(d.ShareMoves, ShareMove{f, at, node})
 	case view.ShareLoaded:
 		d.ShareLoads = append(d.ShareLoads, ShareLoad{f, at, node})
-	case view.LogStartMoved:
-		if !isInternal(f.Topic) && f.To > 0 {
-			d.Deletions = append(d.Deletions, BrokerEvent{Kind: Deleted, At: at, In: PartitionOf(f.TP), Offset: f.To})
-		}
-	case view.LogCleaned:
-		if !isInternal(f.Topic) {
-			d.Deletions = append(d.Deletions, BrokerEvent{Kind: Compacted, At: at, In: PartitionOf(f.TP), Offset: f.To})
-		}
 	case view.GroupOffsetsRemoved:
 		for i := 0; i < len(f.Partitions) && f.Why == "expiry"; i++ {
 			d.Brokers = append(d.Brokers, BrokerEvent{Kind: Expired, At: at, Node: node, Group: f.Group, In: PartitionOf(f.Partitions[i])})
@@ -103,6 +95,9 @@ func (d *Digest) AddFact(now clock.Instant, node string, fact engine.Fact) {
 	}
 	if e := BrokerEventOf(at, node, fact); e.Kind != "" && !isInternal(e.In.Topic) {
 		d.Brokers = xslices.AppendLong(d.Brokers, e)
+		if e.Node = ""; e.Kind == Deleted && e.Offset > 0 || e.Kind == Compacted {
+			d.Deletions = append(d.Deletions, e)
+		}
 	}
 }
 
