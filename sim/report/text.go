@@ -66,5 +66,8 @@ func (l Lines) Strings() []string {
 	return xslices.Map(l, func(line Line) string { return Lines{line}.String() })
 }
 
+// Below returns the lines indented, to follow a headline. Each one begins with a line feed.
+func (l Lines) Below() string { return strings.Join(append([]string{""}, l.Strings()...), "\n  ") }
+
 // String returns the lines in the plain layout, without the last line break.
 func (l Lines) String() string { return strings.TrimSuffix(l.Text(Layout{}), "\n") }

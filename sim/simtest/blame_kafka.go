@@ -14,14 +14,14 @@ import (
 // stalledBy ends the function after a wait that a weakness has kept from ending.
 func (c *Cluster) stalledBy(w *promise.Weakness, headline string) {
 	where := c.where()
-	key, why := testrun.KeyWith(w, where), report.Failure{Cause: w.Cause(), Should: w.Helps()}.Lines().Strings()
+	key, why := testrun.KeyWith(w, where), report.Failure{Cause: w.Cause(), Should: w.Helps()}.Lines()
 	c.mu.Lock()
 	e := testrun.OwnMistake(where, c.log.Script.Tally)
 	e.Known = string(w.Kind)
 	c.noteMistake(key, e)
 	c.mu.Unlock()
-	c.failed(testrun.Failure{Key: key, At: c.now(), Text: indented([]string{where + ": " + headline + " [" + w.Name() + "]"}, why),
-		Pointers: why, Codes: []string{e.Known}, Weakness: w})
+	c.failed(testrun.Failure{Key: key, At: c.now(), Text: where + ": " + headline + " [" + w.Name() + "]" + why.Below(),
+		Pointers: why.Strings(), Codes: []string{e.Known}, Weakness: w})
 	c.stop()
 }
 

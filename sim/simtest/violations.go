@@ -33,13 +33,11 @@ func (c *Cluster) violate(key, place string, f *promise.Failure, code report.Lin
 	if told.Headline = place + told.Headline; f.Weakness != nil {
 		why.Should = told.Should
 	}
-	head, places := indented(append(told.Lines(), code...).Strings()), xslices.Filter(slices.Concat(code, stalled), func(l report.Line) bool { return l.Style == report.Indented })
-	c.failed(testrun.Failure{Key: key, At: c.now(), Text: head + f.Story.Details(), Brief: indented([]string{head}, f.Brief(), stalled.Strings()),
+	head, brief := told.Headline+append(told.Lines()[1:], code...).Below(), f.Story.Brief(f.Code, f.Loss)
+	places := xslices.Filter(slices.Concat(code, stalled), func(l report.Line) bool { return l.Style == report.Indented })
+	c.failed(testrun.Failure{Key: key, At: c.now(), Text: head + f.Story.Details(), Brief: head + brief.Details() + stalled.Below(),
 		Pointers: append(why.Lines(), places...).Strings(), Faults: f.Faults(), Told: &told, Codes: f.Codes(), Weakness: f.Weakness})
 }
-
-// indented joins lines, and indents all but the first.
-func indented(lines ...[]string) string { return strings.Join(slices.Concat(lines...), "\n  ") }
 
 // stalledGoroutines returns where a stalled service waits in the user's code. Other failures get no lines.
 func (c *live) stalledGoroutines(f *promise.Failure) (l report.Lines) {

@@ -116,9 +116,9 @@ func explainSwap(tap *wiretap.Tap, a, b *Send, offsetA, offsetB int64) string {
 			}
 		}
 	}
-	advice := promise.Labelled("fix", "set enable.idempotence=true. Without it, max.in.flight.requests.per.connection=1 prevents most swaps")
+	advice := "\n  fix: set enable.idempotence=true. Without it, max.in.flight.requests.per.connection=1 prevents most swaps"
 	if idempotent {
-		advice = promise.Labelled("note", "the producer is idempotent; docs/reference/losses.md (case I) lists when Kafka reorders its records anyway")
+		advice = "\n  note: the producer is idempotent; docs/reference/losses.md (case I) lists when Kafka reorders its records anyway"
 	}
 	return fmt.Sprintf("InSendOrder: %s sent %v before %v, but the log has them in the other order", producer, named(a, offsetA), named(b, offsetB)) +
 		advice + story.Details()

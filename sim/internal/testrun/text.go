@@ -171,7 +171,7 @@ func (o *Outcome) RealServers() string {
 
 // StoryText returns a story in at most n lines. If it leads the report, it also gets the run's faults, unless they are many.
 func (o *Outcome) StoryText(s explain.Story, n int, leadsReport bool) string {
-	cause, fix := promise.Labelled("cause", s.Why), promise.Labelled("fix", strings.TrimSuffix(s.Should, "."))
+	cause, fix := report.Failure{Cause: s.Why}.Lines().Below(), report.Failure{Should: strings.TrimSuffix(s.Should, ".")}.Lines().Below()
 	s = s.Short(n - strings.Count(cause+fix, "\n"))
 	if planned := o.Struck(); leadsReport && len(planned) <= promise.MostNeeded {
 		// The story tells a compound fault that it blames in the right order with the other events of that instant.

@@ -8,6 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/internal/data/xslices"
+	"trial/sim/report"
 	"trial/sim/report/explain"
 	"trial/sim/service/causes"
 	"trial/sim/service/identity"
@@ -129,14 +130,8 @@ func Lines(message string) (headline string, further []string) {
 }
 
 // Details returns the cause and the story. Each line begins with a line feed.
-func (f *Failure) Details() string { return Labelled("cause", f.Reason) + f.Story.Details() }
-
-// Labelled returns a line below a headline, which begins with a line feed. It is "" without a text.
-func Labelled(label, text string) string {
-	if text == "" {
-		return ""
-	}
-	return "\n  " + label + ": " + text
+func (f *Failure) Details() string {
+	return report.Failure{Cause: f.Reason}.Lines().Below() + f.Story.Details()
 }
 
 // NameBug adds a sentence about a known bug of a library to the reason. Advice without a proven cause would then mislead.
