@@ -49,6 +49,9 @@ func TestARerunWithoutTheKillSettlesTheCause(t *testing.T) {
 			t.Fatalf("one run cannot show the cause: %v", first.Fails)
 		}
 		o := r.Explained(a, first, func(a testrun.Attempt) testrun.Outcome { return r.Repeat(a, "") })
+		if f := o.Fails[0]; retries && (len(f.Pointers) != 1 || f.Pointers[0] != "cause: "+f.Told.Cause) {
+			t.Errorf("a short warning would show %q of: %s", f.Pointers, f.Text)
+		}
 		if isEarly := o.Fails[0].Told.CauseCode == "commit-before-work"; isEarly != retries {
 			t.Errorf("with retries=%v: %v", retries, o.Fails)
 		}

@@ -60,7 +60,7 @@ func (s seeker) loss(t *testing.T) (cause string, e baseline.Entry) {
 	if len(o.Fails) == 0 {
 		t.Fatalf("%+v loses no record", s)
 	}
-	return string(o.Told.CauseCode), o.Mistakes[o.Key()][0]
+	return string(o.Fails[0].Told.CauseCode), o.Mistakes[o.Key()][0]
 }
 
 func TestASeekToTheEndIsALossAndNoStall(t *testing.T) {
