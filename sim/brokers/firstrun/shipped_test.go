@@ -15,6 +15,7 @@ import (
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/cluster/world"
 )
 
 func runSmall(t *testing.T, e *plan.Engine, o run.RunOptions) run.Result {
@@ -55,9 +56,9 @@ func TestABrokerChoosesItsAddress(t *testing.T) {
 
 func TestAFailedFirstRunSavesItsLogs(t *testing.T) {
 	root := t.TempDir()
-	line := saveLogs(root, &plan.Plan{Brokers: 1}, []string{"no license"})
+	line := saveLogs(root, &plan.Plan{Brokers: 1}, []world.Log{{{Text: "no license"}}})
 	text, err := os.ReadFile(filepath.Join(root, "first-run-1", "n1.log"))
-	if string(text) != "no license" || !strings.Contains(line, root) {
+	if string(text) != "   0.000s no license\n" || !strings.Contains(line, root) {
 		t.Errorf("%q, %q, %v", line, text, err)
 	}
 }
