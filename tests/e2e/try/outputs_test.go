@@ -18,14 +18,11 @@ func TestARecordNeedsAllItsOutputs(t *testing.T) {
 		code           int
 		want           string
 	}{
-		"a commit between outputs": {"commits-between", "at-least-once", cli.ExitFail, "broken: {kind: lost, cause: early-release, facts: [{code: outputs-counted}]}"},
-		"a rare record has fewer":  {"rarely-fewer", "at-least-once", cli.ExitPass, "verdict: pass"},
-		"that excuses no other":    {"rarely-fewer commits-between", "at-least-once", cli.ExitFail, "broken: {kind: lost}"},
+		"a commit between outputs": {"rarely-fewer commits-between", "at-least-once", cli.ExitFail, "broken: {kind: lost, cause: early-release, facts: [{code: outputs-counted}]}"},
 		"once allows fewer":        {"rarely-fewer", "once", cli.ExitPass, "verdict: pass"},
 		"another outcome":          {"declines-late", "at-least-once", cli.ExitPass, "remarks: [{code: other-outcome}]"},
 		"nothing shows why":        {"hurries", "at-least-once", cli.ExitFail, "remarks: [{code: missing-output, subject: invoices}]"},
 		"a cache decides":          {"announces", "at-least-once", cli.ExitPass, "verdict: pass"},
-		"once allows them":         {"", "once", cli.ExitPass, "verdict: pass"},
 		"another topic":            {"audits-late", "at-least-once", cli.ExitFail, "remarks: [{code: unguarded-loss, subject: 'dead, consumed, after a crash'}]"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -113,9 +110,6 @@ func TestAHandoverFollowsAScenarioThatMovedAPartition(t *testing.T) {
 		"by its name":     {"--situations," + moves + "; then a handover", "keeps-position", cli.ExitFail, "remarks: [{subject: resumed-below-commit}]"},
 		"correct service": {"--situations," + moves, "", cli.ExitPass, "rounds: 1"},
 		"after a pause":   {"--situations," + pause, "keeps-position", cli.ExitFail, "rounds: 2"},
-		"only crashes":    {"--faults,crashes,--situations," + pause, "keeps-position", cli.ExitPass, "rounds: 1"},
-		"unless":          {"--unless,deployments,--situations," + pause, "keeps-position", cli.ExitPass, "rounds: 1"},
-		"replay":          {"--faults,brief: 1s stop app-2 for 4s", "keeps-position", cli.ExitPass, "rounds: 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -8,19 +8,13 @@ import (
 	"trial/tests/internal/trials"
 )
 
-func TestAReplacedSettingMakesAPassIncomplete(t *testing.T) {
-	trytest.NeedVirtualTime(t)
-	t.Parallel()
-	code, output := trials.Service(t, "--out,invoices,--faults,none,--replicas,3,--replicas,1", "")
-	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{level: gap, code: flag-repeated, subject: values of --replicas, text: '~ 2 '}]")
-}
-
 func TestAnAcceptedShortfallPassesStrictAndHidesNoOther(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Chdir(t.TempDir())
 	const flags = "--out,invoices,--strict,--artifacts,files,--faults,none,--replicas,3,--replicas,1"
 	code, output := trials.Service(t, flags, "")
-	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: strict}, remarks: [{level: gap}], mistakes: [{accept: '~ accept files.mistakes'}]")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: strict}, mistakes: [{accept: '~ accept files.mistakes'}]",
+		"remarks: [{level: gap, code: flag-repeated, subject: values of --replicas, text: '~ 2 '}]")
 	code, stdout, stderr := trials.Simrun(t, "accept", "files", "our script adds it")
 	trytest.Expect(t, code, stdout+stderr, cli.ExitPass, "incomplete values of --replicas")
 	code, output = trials.Service(t, flags, "")

@@ -27,9 +27,9 @@ func TestTrySaysThatAFailureNeedsTheShortcuts(t *testing.T) {
 	code, output = trials.Service(t, flags+",--no-shortcuts", "impatient")
 	trytest.ExpectJSON(t, code, output, cli.ExitPass, passed)
 
-	code, output = trials.Service(t, prompt+",--out,invoices,--no-shortcuts,--faults,1s kill app-1 after commit for 1s", "commit-first")
+	code, output = trials.Service(t, prompt+",--out,invoices,--shrink-runs,0,--no-shortcuts,--faults,brief: 1s kill app-1 after commit for 1s", "commit-first")
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, "replay: '~ --no-shortcuts '")
-	code, output = trials.Service(t, prompt+",--out,invoices,--faults,1s kill app-1 after commit for 1s", "commit-first")
+	code, output = trials.Service(t, prompt+",--out,invoices,--shrink-runs,0,--faults,brief: 1s kill app-1 after commit for 1s", "commit-first")
 	if code != cli.ExitFail || strings.Contains(output, "shortcuts") {
 		t.Errorf("exit code %d:\n%s", code, output)
 	}

@@ -36,7 +36,7 @@ func TestTrySituations(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			code, output := trials.Service(t, c.flags, c.service)
+			code, output := trials.Service(t, "--shrink-runs,0,"+c.flags, c.service)
 			trytest.ExpectJSON(t, code, output, c.code, c.want...)
 		})
 	}

@@ -45,10 +45,3 @@ func TestNoReportHasAPasswordFromAConfigFile(t *testing.T) {
 		return err
 	}))
 }
-
-func TestAFailureCountsTheScenariosThatDidNotRun(t *testing.T) {
-	trytest.NeedVirtualTime(t)
-	t.Parallel()
-	code, output := trials.Service(t, "--out,invoices,--shrink-runs,0,--within,1m", "commit-first")
-	trytest.ExpectJSON(t, code, output, cli.ExitFail, "notRun: '>20', text: '~--keep-going', headline: '~ (was|were) lost'")
-}

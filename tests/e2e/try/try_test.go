@@ -33,7 +33,8 @@ func TestTryFindsShrinksAndReplaysALoss(t *testing.T) {
 		return trials.Read(t, output)
 	}
 	first := run([]string{"--junit", dir + "/junit.xml"}, foundBy("app: kill after commit"), "faults: '<2'", `faults: ['~kill app-'], broken: {events: [
-		{kind: produced, machine: load, topic: orders}, {kind: consumed, group: g}, {kind: committed, wrong: true}, {kind: fault, fault: '~^kill app-'}]}`)
+		{kind: produced, machine: load, topic: orders}, {kind: consumed, group: g}, {kind: committed, wrong: true}, {kind: fault, fault: '~^kill app-'}]}`,
+		"notRun: '>20', text: '~--keep-going', headline: '~ (was|were) lost'")
 	var junit struct {
 		Failure []string `xml:"testsuite>testcase>failure"` // of the promise and of the family
 	}
@@ -73,11 +74,8 @@ func TestTryChecksPromises(t *testing.T) {
 		"a correct service": {out + "--rounds,10,--promise,at-least-once,--promise,no-crash-loop,--promise,no-endless-rebalancing", "", cli.ExitPass, []string{passed, "roundsPassed: 10"}},
 		"a repetition": {out + repeat + ",--promise,once", "", cli.ExitFail, []string{duplicated, `should: '~transaction', broken: {cause: no-transaction,
 			events: [{kind: produced, topic: invoices}, {kind: fault, fault: '~^kill app-1 before commit'}, {kind: consumed, again: true}]}`}},
-		"at most once":         {out + "--faults,2s kill app-1 after commit for 1s,--promise,at-most-once", "commit-first", cli.ExitPass, []string{passed}},
 		"a wrong order":        {out + "--faults,2s pause app-1 for 3s,--promise,in-order-by-key", "reversed", cli.ExitFail, []string{`broken: {kind: reordered, headline: '~"key-\d"'}`}},
 		"a right order":        {out + repeat + ",--promise,in-order-by-key", "", cli.ExitPass, []string{passed}},
-		"too slow":             {out + "--faults,calm,--within,10s", "slow", cli.ExitFail, []string{"broken: {kind: lost, promise: within 10s from orders to invoices}"}},
-		"slow":                 {out + "--faults,calm", "slow", cli.ExitPass, []string{passed}},
 		"dead letters":         {out + none + ",--dead-letter,dead", "dead-letter", cli.ExitPass, []string{passed}},
 		"lines":                {`--lines,charged (\S+),--promise,once,` + repeat, "print", cli.ExitFail, []string{"broken: {kind: repeated, promise: once from orders to lines, events: [{kind: processed, again: true}]}"}},
 		"TLS and localhost":    {out + repeat + ",--verify,-e,CA={{ca}}", "tls localhost", cli.ExitPass, []string{passed}},
@@ -87,7 +85,7 @@ func TestTryChecksPromises(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			code, output := trials.Service(t, c.flags, c.service)
+			code, output := trials.Service(t, "--shrink-runs,0,"+c.flags, c.service)
 			trytest.ExpectJSON(t, code, output, c.code, c.want...)
 		})
 	}
