@@ -12,7 +12,7 @@ import (
 // median run has acknowledged records, leader changes and ISR changes.
 func TestCorrectEnginePasses(t *testing.T) {
 	t.Parallel()
-	const few = 6
+	const few = 10
 	evaluated := map[string]int64{}
 	var names []string
 	var runs, acked, elections, isr int
