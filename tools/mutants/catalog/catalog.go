@@ -15,8 +15,8 @@
 // An edit names a file, a function, and an expression for the engine.Host in that function. Its old text has the lines that
 // begin with - or a space, and its new text those with + or a space. The old text may be a part of a line. It must occur
 // exactly once in the function; spaces and line breaks are alike. The function gets an edited copy of its body, which runs
-// only on a host with this mutant. So the edits of two mutants never collide. The first edit should be the bug itself,
-// because it counts the probe mutant.reached.
+// only on a host with this mutant. So the edits of two mutants never collide. Each edited statement counts the
+// probe mutant.reached.
 //
 // The other forms apply to every run:
 //

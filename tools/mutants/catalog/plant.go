@@ -42,13 +42,13 @@ func plant(root string, mutants []Mutant) (map[string]string, error) {
 	sources := map[string]*source{}
 	var errs []error
 	for _, m := range mutants {
-		for i, e := range m.edits {
+		for _, e := range m.edits {
 			var err error
 			if sources[e.file] == nil {
 				sources[e.file], err = load(filepath.Join(root, e.file))
 			}
 			if err == nil {
-				err = sources[e.file].add(m.ID, e, i == 0)
+				err = sources[e.file].add(m.ID, e)
 			}
 			if err != nil {
 				errs = append(errs, fmt.Errorf("mutant %s: %s %s: %w; update %s/%[1]s.diff", m.ID, e.file, e.scope, err, Folder))
@@ -83,8 +83,8 @@ func load(name string) (*source, error) {
 
 func (s *source) offset(p token.Pos) int { return int(p - s.syntax.FileStart) }
 
-// add applies an edit. With first it also counts the probe.
-func (s *source) add(mutant string, e edit, first bool) error {
+// add applies an edit.
+func (s *source) add(mutant string, e edit) error {
 	if e.scope == "" {
 		return s.declare(mutant, e)
 	}
@@ -105,11 +105,8 @@ func (s *source) add(mutant string, e edit, first bool) error {
 		i, s.copies = len(s.copies), append(s.copies, &copied{mutant: mutant, host: e.host, function: function})
 		s.addImport(`import _mutant "trial/internal/mutant"`)
 	}
-	if first {
-		at := s.statementAt(function, c.from)
-		s.copies[i].changes = append(s.copies[i].changes, change{mutant, at, at, "_mutant.Reach(_host); "})
-	}
-	s.copies[i].changes = append(s.copies[i].changes, c)
+	at := s.statementAt(function, c.from)
+	s.copies[i].changes = append(s.copies[i].changes, change{mutant, at, at, "_mutant.Reach(_host); "}, c)
 	return nil
 }
 
@@ -228,7 +225,7 @@ func (s *source) line(offset int) int { return 1 + strings.Count(s.text[:offset]
 
 // apply returns a range of the text with changes.
 func (s *source) apply(changes []change, from, to int) (string, error) {
-	slices.SortStableFunc(changes, func(a, b change) int { return cmp.Compare(a.from, b.from) })
+	slices.SortStableFunc(changes, func(a, b change) int { return cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(a.to, b.to)) })
 	var text strings.Builder
 	for _, c := range changes {
 		if c.from < from {
