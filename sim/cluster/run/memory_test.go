@@ -4,7 +4,9 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"trial/checks"
 	"trial/clock"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
@@ -21,7 +23,7 @@ func sameWithLittleMemory(t *testing.T, seed uint64, draw scenario.Options, o Ru
 	o.unpacked = 750
 	got := Run(p, o)
 	got.Plan, want.Plan = plan.Plan{}, plan.Plan{}
-	if diff := cmp.Diff(want, got); diff != "" {
+	if diff := cmp.Diff(want, got, cmpopts.IgnoreUnexported(checks.Violation{})); diff != "" {
 		t.Errorf("%s, seed %d: the result depends on the memory limit (-unpacked +packed):\n%s", draw.Scenario, seed, diff)
 	}
 	return got
