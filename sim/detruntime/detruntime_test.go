@@ -146,3 +146,16 @@ func TestAnUnknownCompilerGetsOnlyCommonFlags(t *testing.T) {
 		t.Errorf("an unknown compiler on many cores gets %q", flags)
 	}
 }
+
+// The go command ignores a pattern of -gcflags that matches no package.
+func TestPackagesThatAreNotInlinedExist(t *testing.T) {
+	for _, pattern := range notInlined {
+		if folder, isOwn := strings.CutPrefix(strings.TrimSuffix(pattern, "/..."), module+"/"); isOwn {
+			if _, err := os.Stat(filepath.Join("../..", folder)); err != nil {
+				t.Error(err)
+			}
+		} else if !strings.HasPrefix(pattern, "github.com/") {
+			t.Errorf("%s is not in the module %s", pattern, module)
+		}
+	}
+}

@@ -75,7 +75,6 @@ func test(args []string, u user) (cmd *exec.Cmd, first bool, err error) {
 var notInlined = []string{
 	"github.com/twmb/franz-go/pkg/kmsg", "github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kadm", "github.com/IBM/sarama",
 	module + "/engine/kafka/...", module + "/checks/...", module + "/client/...", module + "/faults/...", module + "/sim/...",
-	module + "/sim/brokers/...", module + "/sim/linux/...", module + "/sim/report/...", module + "/sim/service/...",
 }
 
 // module is the path of Trial's module, which a release changes.
