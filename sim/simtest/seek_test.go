@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/sim/service"
 	"trial/sim/service/baseline"
 	"trial/sim/service/identity"
 )
@@ -111,5 +112,11 @@ func TestAnEntryForTheSeekOfOneServiceRejectsThatOfAnother(t *testing.T) {
 	billing, shipping := restarting("billing"), restarting("shipping")
 	if billing.Service != "billing" || shipping.Service != "shipping" || billing.ID() == shipping.ID() || billing.Covers(shipping) {
 		t.Errorf("the entries are %v and %v", billing, shipping)
+	}
+	billing.Accepted, billing.Situations, shipping.Situations = "known", []string{"restart"}, []string{"restart"}
+	older := billing
+	older.Service, older.Version = "", service.PipelinesTraced-1
+	if !billing.Covers(billing) || older.Covers(shipping) {
+		t.Errorf("an entry must accept its own seek, and an older one without a service none: %v", billing)
 	}
 }

@@ -74,7 +74,7 @@
 //   - the name of a known problem becomes its ids
 //   - the version becomes 1, or 2 if the entry has something that only version 2 wrote
 //
-// Four forms can hide new bugs, so each test prints a note about them. To tighten one, delete it and create the baseline
+// Three forms can hide new bugs, so each test prints a note about them. To tighten one, delete it and create the baseline
 // again.
 //
 //   - An entry without situations, harm and at accepts every failure with its signs that is specific or has its needs,
@@ -82,10 +82,10 @@
 //   - An early commit without under accepts every early loss at its commit in any scenario, and every such
 //     loss under faults that are drawn anew.
 //   - A wrong result without observed has no direction.
-//   - A skipped record without service matches the same skip in any service.
 //
 // An accepted entry from before service.PipelinesTraced accepts no loss in a pipeline (ledger.Loss.InPipeline), because it may name the
-// wrong service. It stays in the file until the user removes it, or accepts the same failure again.
+// wrong service. Nor does it accept a skip by one of several services if it names none. It stays in the file until the user removes
+// it, or accepts the same failure again.
 //
 // # Invariants
 //

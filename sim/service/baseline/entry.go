@@ -64,6 +64,8 @@ type Entry struct {
 	Drawn   Drawn `yaml:"-"`
 	// Since is the first service.Version whose search had this run.
 	Since int `yaml:"-"`
+	// SkipAmongServices says that one of several services has skipped the lost record.
+	SkipAmongServices bool `yaml:"-"`
 	// PartOfOdd says that the lost record belongs to an unusual input, but is not a varied record. It matches either harm.
 	PartOfOdd bool `yaml:"-"`
 	// Window is that of the sudden kill of the run, or nil. Source, unless it is nil, has the situation of the run without that kill.

@@ -171,7 +171,7 @@ func (l List) WhyNew(seen Entry) (why string) {
 		var difference string
 		switch isListed := slices.ContainsFunc(seen.Situations, e.Lists); {
 		case e.mayBlameOther(seen) && !e.IsWeakness() && e.Kind == seen.Kind && e.Promise == seen.Promise:
-			return fmt.Sprintf("%s has an entry for %s from an earlier release, which may name the wrong service of this pipeline, "+
+			return fmt.Sprintf("%s has an entry for %s from an earlier release, which may stand for another service of this test, "+
 				"so it accepts nothing; if this is the bug that you accepted, %s", FileName, e.Title(), howToRefresh)
 		case !e.IsExact():
 			if e.hasSymptomOf(seen) && e.isElsewhere(seen) {

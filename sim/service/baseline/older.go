@@ -39,7 +39,8 @@ func (e Entry) converted() Entry {
 // mayBlameOther reports whether an accepted entry may name another service than the one whose bug it was recorded for. Only a run shows
 // that a test has a pipeline.
 func (e Entry) mayBlameOther(seen Entry) bool {
-	return e.Accepted != "" && seen.Pipeline && e.Version < service.PipelinesTraced
+	namesNobody := seen.SkipAmongServices && e.Service == "" && seen.Service != "" && e.Known == ""
+	return e.Accepted != "" && (seen.Pipeline || namesNobody) && e.Version < service.PipelinesTraced
 }
 
 // OldBaseline is the code of the notes about an old entry that may hide a new bug.
@@ -57,13 +58,12 @@ func RefreshNote() verdict.Note {
 func (l List) Notes() []verdict.Note {
 	n := xslices.Count(l.Accepted(), func(e Entry) bool {
 		isWide := !e.IsExact() || e.isEarly() && e.Known == "" && !e.isLimited() || e.Kind == identity.WrongResult && e.ByCause
-		isSkip := e.IsSilentLoss() && e.Known == "" && (slices.Contains(e.Observed, identity.Reset) || slices.Contains(e.Observed, identity.Unread))
-		return (isWide || isSkip && e.Service == "" && e.Step == "") && !e.FailsNoRun() && !e.isOfBroker()
+		return isWide && !e.FailsNoRun() && !e.isOfBroker()
 	})
 	if n == 0 {
 		return nil
 	}
-	return []verdict.Note{verdict.Notef(OldBaseline, "%s accepts %s without situations:, under:, observed: or service:, which may hide new bugs; to tighten that, %s",
+	return []verdict.Note{verdict.Notef(OldBaseline, "%s accepts %s without a situations:, under: or observed: list, which may hide new bugs; to tighten that, %s",
 		FileName, phrase.Count(n, "failure"), howToRefresh)}
 }
 

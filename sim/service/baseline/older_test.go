@@ -87,11 +87,13 @@ func TestConvertingAnEntryKeepsItsIDAndItsTitle(t *testing.T) {
 	}
 }
 
-func TestAnEntryForASkipWithoutAServiceGetsANote(t *testing.T) {
-	old := observed("unwatched reset")
-	old.Service, old.Step = "", ""
-	if len(List{old}.Notes()) != 1 || !old.Covers(observed("unwatched reset")) || len(List{observed("unwatched reset")}.Notes()) != 0 {
-		t.Error("it must accept its bug, and only it needs a note")
+func TestAnOlderEntryWithoutAServiceAcceptsASkipOnlyIfTheTestHasOneService(t *testing.T) {
+	old, seen := observed("unwatched reset"), observed("unwatched reset")
+	old.Service, old.Step, old.Version = "", "", service.PipelinesTraced-1
+	for _, several := range []bool{false, true} {
+		if seen.SkipAmongServices = several; old.Covers(seen) == several {
+			t.Errorf("several services: %v, and accepted: %[1]v", several)
+		}
 	}
 }
 

@@ -20,7 +20,9 @@ type Identity struct {
 	// Gone says that the record has no effect, and that nothing will deliver it again.
 	Gone       bool
 	InPipeline bool // see ledger.Loss.InPipeline
-	Trail      Trail
+	// SkipAmongServices says that a consumer has skipped the record, and that the run has other services.
+	SkipAmongServices bool
+	Trail             Trail
 }
 
 // OfLoss identifies a record without its effect.
@@ -36,6 +38,7 @@ func OfLoss(x *ledger.Loss) Identity {
 	if x.Handoff.ChangesService() && !t.Marked {
 		return ofRelay(x)
 	}
+	id.SkipAmongServices = x.Skip != nil && x.AmongServices()
 	id.Gone = !x.Held && (x.Release != nil || x.Skip != nil || x.ShareStart != nil || id.Step != "" && id.Step != AtDelivery)
 	if id.Step == AtRelease && !x.Release.Early && x.Release.Aborted == nil && slices.ContainsFunc(x.Faults, func(f ledger.Fault) bool {
 		return f.Action() == faults.Power && f.Time() >= x.Input.At && slices.ContainsFunc(x.Stores, f.Names)

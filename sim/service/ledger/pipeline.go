@@ -103,14 +103,18 @@ func (l Ledger) scopedTo(input Record, words []string) *Ledger {
 	return &l
 }
 
+func services(machines []string) []string {
+	return slices.DeleteFunc(xslices.Union(xslices.Map(machines, ServiceOf)), func(s string) bool { return s == "" })
+}
+
+// AmongServices reports whether the run has several services.
+func (x *Loss) AmongServices() bool { return len(services(x.Machines)) > 1 }
+
 // InPipeline reports whether the records of the check pass through several stages: a retry topic, or more than one service.
 func (x *Loss) InPipeline() bool {
-	services := func(machines []string) []string {
-		return slices.DeleteFunc(xslices.Union(xslices.Map(machines, ServiceOf)), func(s string) bool { return s == "" })
-	}
 	if len(x.Requeues) > 0 || x.Handoff.ChangesService() {
 		return true
-	} else if len(services(x.Machines)) < 2 {
+	} else if !x.AmongServices() {
 		return false
 	}
 	first := xslices.Filter(x.Machines, func(m string) bool { return slices.Contains(x.Tap.UseOf(m).Reads, x.Input.Topic) })

@@ -30,6 +30,9 @@ func (f *Failure) IsPartOfOdd() bool { return f.Harm() == OddLoss && !f.ofVaried
 // InPipeline reports whether the failure is a loss among records that pass through several services, or a retry topic.
 func (f *Failure) InPipeline() bool { return f.id.InPipeline }
 
+// IsSkipAmongServices reports whether one of several services has skipped the lost record.
+func (f *Failure) IsSkipAmongServices() bool { return f.id.SkipAmongServices }
+
 // Observe adds signs to a failure.
 func (f *Failure) Observe(signs ...Sign) { f.Observed = xslices.Union(f.Observed, signs) }
 

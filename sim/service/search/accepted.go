@@ -16,6 +16,7 @@ import (
 func MistakeOf(f *promise.Failure, needs []service.Family, problem *known.Problem) baseline.Entry {
 	e := baseline.Of(f.Mistake(needs))
 	e.Observed, e.Harm, e.PartOfOdd, e.Pipeline = f.Observed, f.Harm().Name(), f.IsPartOfOdd(), f.InPipeline()
+	e.SkipAmongServices = f.IsSkipAmongServices()
 	if f.Weakness != nil {
 		e.Known = string(f.Weakness.Kind)
 	} else if problem != nil {
