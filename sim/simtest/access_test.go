@@ -20,7 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"trial/client"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/testrun"
 )
 
 var secured = Config{

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"trial/internal/data/xslices"
-	"trial/sim/internal/testrun"
 	"trial/sim/service/coverage"
 	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/testrun"
 	"trial/sim/verdict"
 )
 

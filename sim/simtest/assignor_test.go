@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"trial/client"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/testrun"
 	"trial/sim/testkit/sweep"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
-	"trial/sim/internal/testconfig"
 	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/testconfig"
 )
 
 // Condition is something that [Cluster.Await] can wait for. Creating a condition doesn't wait.

@@ -6,9 +6,9 @@ import (
 	"trial/checks"
 	"trial/engine/kafka/weakness"
 	"trial/internal/data/xslices"
-	"trial/sim/internal/testrun"
 	"trial/sim/report"
 	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // stalledBy ends the function after a wait that a weakness has kept from ending.

@@ -5,12 +5,12 @@ import (
 	"time"
 
 	"trial/internal/data/xslices"
-	"trial/sim/internal/sharedmem"
-	"trial/sim/internal/testrun"
 	"trial/sim/service/coverage"
 	"trial/sim/service/known"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
+	"trial/sim/simtest/internal/sharedmem"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // broke is called before a guarantee that was violated at a time is reported with a key. It looks for a cause outside the service's code.

@@ -3,7 +3,7 @@ package simtest
 import (
 	"time"
 
-	"trial/sim/internal/faultphase"
+	"trial/sim/simtest/internal/faultphase"
 )
 
 func (c *stepper) startedWorker() {

@@ -12,8 +12,8 @@ import (
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
-	"trial/sim/internal/testconfig"
 	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/testconfig"
 )
 
 // Producer is a simulated producer. It uses the Java producer's defaults: acks=all, idempotence, and retries for two

@@ -13,13 +13,13 @@ import (
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
-	"trial/sim/internal/fakedb"
-	"trial/sim/internal/faultphase"
-	"trial/sim/internal/sharedmem"
-	"trial/sim/internal/testconfig"
-	"trial/sim/internal/testrun"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
+	"trial/sim/simtest/internal/fakedb"
+	"trial/sim/simtest/internal/faultphase"
+	"trial/sim/simtest/internal/sharedmem"
+	"trial/sim/simtest/internal/testconfig"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // Cluster is the simulated cluster for one run. In [Run], use it only from the test function and its services, never

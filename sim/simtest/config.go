@@ -6,8 +6,8 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/sim/cluster"
-	"trial/sim/internal/testconfig"
 	"trial/sim/service"
+	"trial/sim/simtest/internal/testconfig"
 )
 
 // Config describes a test's cluster, faults and seeds. Only Topics is required.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/sim/internal/fakedb"
+	"trial/sim/simtest/internal/fakedb"
 )
 
 // ErrUnknownOutcome is returned by [Cluster.Transaction] when the transaction may or may not have committed.

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/internal/driver"
 	"trial/sim/linux/exits"
+	"trial/sim/simtest/internal/driver"
 )
 
 // ledgerTest stores orders. store gets a function that runs one transaction.

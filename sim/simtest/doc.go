@@ -88,6 +88,6 @@
 //     state
 //   - shrinking keeps only plans that show the same bug; real time and the number of cores don't affect its result
 //
-// Not here: choosing, shrinking and reporting runs (sim/internal/driver), the simulation (sim/cluster), the invariant checkers
+// Not here: choosing, shrinking and reporting runs (sim/simtest/internal/driver), the simulation (sim/cluster), the invariant checkers
 // (checks), plan generators for property tests (sim/simtest/gen).
 package simtest

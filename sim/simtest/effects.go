@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"trial/internal/data/xslices"
-	"trial/sim/internal/testrun"
 	"trial/sim/report"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 	"trial/sim/service/sequence"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // Effects records a service's side effects, such as charges, messages or database rows. Its checks match them by id

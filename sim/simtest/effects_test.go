@@ -13,9 +13,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/sim/cluster/plan"
-	"trial/sim/internal/testrun"
 	"trial/sim/service/ledger"
 	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // liveOutcome runs a function once, with the first seed of the test.

@@ -15,7 +15,7 @@ import (
 	"trial/sim/brokers/firstrun"
 	"trial/sim/brokers/inprocess"
 	"trial/sim/cluster/plan"
-	"trial/sim/internal/driver"
+	"trial/sim/simtest/internal/driver"
 )
 
 // GoEngine plugs in a broker written in Go, on any operating system. The broker is an engine.Program that speaks the

@@ -5,7 +5,7 @@ import (
 	"runtime"
 
 	"trial/internal/text/escape"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // Errorf reports a failure; the function continues.

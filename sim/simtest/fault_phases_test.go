@@ -11,10 +11,10 @@ import (
 
 	"trial/faults"
 	"trial/sim/cluster/plan"
-	"trial/sim/internal/driver"
-	"trial/sim/internal/testrun"
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/driver"
+	"trial/sim/simtest/internal/testrun"
 )
 
 func sendFor(c *Cluster, shop *Producer, topic string, d time.Duration) {

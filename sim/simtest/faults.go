@@ -12,11 +12,11 @@ import (
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/internal/testconfig"
-	"trial/sim/internal/testrun"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
+	"trial/sim/simtest/internal/testconfig"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // tell notes that a fault has begun.

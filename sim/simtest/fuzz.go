@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/internal/child"
-	"trial/sim/internal/driver"
 	"trial/sim/internal/gotest"
-	"trial/sim/internal/property"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/child"
+	"trial/sim/simtest/internal/driver"
+	"trial/sim/simtest/internal/property"
+	"trial/sim/simtest/internal/testrun"
 )
 
 func init() {

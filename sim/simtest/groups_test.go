@@ -15,7 +15,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/sim/cluster/scripted"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // passes runs a function once and reports its failures.

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/internal/driver"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/driver"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // services starts two instances of each service.

@@ -7,7 +7,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/data/xslices"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // Caller is a client in a history of package trial/sim/linear. It gives operations their virtual times, and their client's name in a

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/internal/testrun"
 	"trial/sim/linear"
+	"trial/sim/simtest/internal/testrun"
 )
 
 func TestLinearizable(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"trial/sim/bubble"
 	"trial/sim/cluster"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // Machine is a node of the simulated network on which clients or services run.

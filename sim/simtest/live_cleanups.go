@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"trial/sim/internal/process"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // cleanUp runs the cleanups of a run, the latest first. The services have stopped by then, and the brokers still respond.

@@ -6,10 +6,10 @@ import (
 
 	"trial/clock"
 	"trial/internal/data/xslices"
-	"trial/sim/internal/testrun"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/sequence"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // beginRound schedules the round of an attempt. Its sudden kills have an injector of their own, because a run with random faults must

@@ -3,10 +3,10 @@ package simtest
 import (
 	"errors"
 
-	"trial/sim/internal/testrun"
 	"trial/sim/report"
 	"trial/sim/service/goprogram"
 	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // Only a run shows which Go packages the function gives to Program. Its process then names the package, and ends. The process of the

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"trial/faults"
-	"trial/sim/internal/child"
 	"trial/sim/internal/process"
 	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/child"
 )
 
 // faultBegan records a coverage gap for each machine that might have lost data in a power failure. Files are real, so it loses none.

@@ -11,11 +11,11 @@ import (
 
 	"trial/internal/data/xslices"
 	"trial/internal/text/traceback"
-	"trial/sim/internal/child"
 	"trial/sim/internal/process"
-	"trial/sim/internal/sharedmem"
-	"trial/sim/internal/testrun"
 	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/child"
+	"trial/sim/simtest/internal/sharedmem"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // followStarts lets the function of a service note each of its starts, and obey the probe.

@@ -5,8 +5,8 @@ import (
 
 	"trial/internal/machine/testcache"
 	"trial/sim/bubble"
-	"trial/sim/internal/child"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/child"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // Program is a running external program; see [LiveCluster.Program].

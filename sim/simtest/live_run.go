@@ -9,14 +9,14 @@ import (
 
 	"trial/sim/bubble"
 	"trial/sim/cluster"
-	"trial/sim/internal/child"
-	"trial/sim/internal/driver"
 	"trial/sim/internal/gotest"
-	"trial/sim/internal/sharedmem"
-	"trial/sim/internal/testrun"
-	"trial/sim/internal/usercode"
 	"trial/sim/service/promise"
 	"trial/sim/service/sequence"
+	"trial/sim/simtest/internal/child"
+	"trial/sim/simtest/internal/driver"
+	"trial/sim/simtest/internal/sharedmem"
+	"trial/sim/simtest/internal/testrun"
+	"trial/sim/simtest/internal/usercode"
 )
 
 // Live calls fn once for each seed and fault scenario, each time with a new cluster. Unlike in [Run], all goroutines

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"trial/sim/cluster/run"
-	"trial/sim/internal/testrun"
 	"trial/sim/linux/clientlink"
 	"trial/sim/linux/exits"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // overtime is the state of a run with a SparedStop. Its methods accept nil, for other runs.

@@ -14,9 +14,9 @@ import (
 	"trial/engine/kafka/weakness"
 	"trial/faults"
 	"trial/sim/cluster/plan"
-	"trial/sim/internal/driver"
-	"trial/sim/internal/testrun"
 	"trial/sim/service/search"
+	"trial/sim/simtest/internal/driver"
+	"trial/sim/simtest/internal/testrun"
 )
 
 func lossless(set ...string) Config {

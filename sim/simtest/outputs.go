@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"trial/internal/data/xslices"
-	"trial/sim/internal/testrun"
 	"trial/sim/linux/exits"
 	"trial/sim/service/promise"
 	"trial/sim/service/sequence"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // A run can't start another one. So a run with suspect records only notes that it needs a reference (see promise.References). The

@@ -6,10 +6,10 @@ import (
 
 	"trial/clock"
 	"trial/internal/data/xslices"
-	"trial/sim/internal/testconfig"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/sequence"
+	"trial/sim/simtest/internal/testconfig"
 )
 
 // The run without faults of Live measures the pace. The other runs get it with their input, so replay lines and stored failures

@@ -14,10 +14,10 @@ import (
 	"trial/internal/text/phrase"
 	"trial/sim/bubble"
 	"trial/sim/cluster/run"
-	"trial/sim/internal/testconfig"
-	"trial/sim/internal/testrun"
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/testconfig"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // newCluster returns the cluster of a run, without its simulation.

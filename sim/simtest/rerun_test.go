@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/internal/testrun"
 	"trial/sim/service/baseline"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // killedAfterItsCommit commits one record without its output, and is killed a second later. With retries it would have written the

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"trial/sim/bubble"
-	"trial/sim/internal/testrun"
 	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // hosted is a service of Run or of Live, or a Program.

@@ -10,11 +10,11 @@ import (
 	"trial/internal/machine/lessgc"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/internal/child"
-	"trial/sim/internal/driver"
 	"trial/sim/internal/gotest"
-	"trial/sim/internal/testconfig"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/child"
+	"trial/sim/simtest/internal/driver"
+	"trial/sim/simtest/internal/testconfig"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // Function is the type of a test function. If it returns an error, the run fails.

@@ -5,10 +5,10 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
-	"trial/sim/internal/testrun"
 	"trial/sim/report/explain"
 	"trial/sim/report/recording"
 	"trial/sim/service/ledger"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // The maximum number of event lines in a failure report of Run: for a violated rule, and for a lost record.

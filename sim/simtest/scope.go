@@ -11,12 +11,12 @@ import (
 	"trial/internal/data/xslices"
 	"trial/internal/text/traceback"
 	"trial/sim/cluster/plan"
-	"trial/sim/internal/coroutine"
-	"trial/sim/internal/memory"
 	"trial/sim/internal/process"
-	"trial/sim/internal/testrun"
-	"trial/sim/internal/usercode"
-	"trial/sim/internal/virtualtime"
+	"trial/sim/simtest/internal/coroutine"
+	"trial/sim/simtest/internal/memory"
+	"trial/sim/simtest/internal/testrun"
+	"trial/sim/simtest/internal/usercode"
+	"trial/sim/simtest/internal/virtualtime"
 )
 
 // scope is the test function or a service's process in Run, with all goroutines that it starts. Through it, a call of time.Now,

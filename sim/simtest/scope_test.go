@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/internal/driver"
-	"trial/sim/internal/testrun"
-	"trial/sim/internal/virtualtime"
+	"trial/sim/simtest/internal/driver"
+	"trial/sim/simtest/internal/testrun"
+	"trial/sim/simtest/internal/virtualtime"
 )
 
 // inService returns the outcome of a run whose service calls main once.

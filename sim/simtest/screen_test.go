@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"trial/sim/cluster/run"
-	"trial/sim/internal/driver"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/driver"
+	"trial/sim/simtest/internal/testrun"
 )
 
 var screenedConfig = Config{Topics: []Topic{{Name: "orders", Partitions: 3}}, Set: map[string]string{"min.insync.replicas": "2"}, Faults: Everywhere, Lossless: true}

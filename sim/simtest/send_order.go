@@ -6,10 +6,10 @@ import (
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
-	"trial/sim/internal/sendorder"
-	"trial/sim/internal/testrun"
 	"trial/sim/service/coverage"
 	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/sendorder"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // InSendOrder fails the test if a topic has two records with the same producer, key and partition in another order than

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"trial/client"
-	"trial/sim/internal/testrun"
 	"trial/sim/service/coverage"
+	"trial/sim/simtest/internal/testrun"
 )
 
 func withoutIdempotence(cfg *client.ProducerConfig) { cfg.EnableIdempotence = false }

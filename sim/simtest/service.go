@@ -10,9 +10,9 @@ import (
 	"trial/faults"
 	"trial/sim/bubble"
 	"trial/sim/cluster/scripted"
-	"trial/sim/internal/aiming"
-	"trial/sim/internal/virtualtime"
 	"trial/sim/linux/clientlink"
+	"trial/sim/simtest/internal/aiming"
+	"trial/sim/simtest/internal/virtualtime"
 )
 
 // Service runs your code on simulated clients. Each instance gets its own machine: Service("payments", 3, main) starts

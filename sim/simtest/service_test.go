@@ -9,7 +9,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // failureOf returns the first failure of a run without random faults, or "".

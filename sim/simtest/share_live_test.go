@@ -8,8 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/sim/internal/testrun"
 	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // shipping sends ten orders, and then lets franz-go work on them in a share group. It gives the order 7 an acknowledgement other

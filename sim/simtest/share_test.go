@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"trial/sim/internal/driver"
 	"trial/sim/internal/gotest"
+	"trial/sim/simtest/internal/driver"
 )
 
 // docs/reference/go.md links to this test.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/internal/driver"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/driver"
+	"trial/sim/simtest/internal/testrun"
 )
 
 func TestTheReplayLineHasTheShrunkAttempt(t *testing.T) {

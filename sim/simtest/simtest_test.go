@@ -17,11 +17,11 @@ import (
 	"trial/client"
 	"trial/faults"
 	"trial/sim/cluster/plan"
-	"trial/sim/internal/child"
-	"trial/sim/internal/driver"
 	"trial/sim/internal/gotest"
-	"trial/sim/internal/testconfig"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/child"
+	"trial/sim/simtest/internal/driver"
+	"trial/sim/simtest/internal/testconfig"
+	"trial/sim/simtest/internal/testrun"
 )
 
 var orders = []Topic{{Name: "orders", Partitions: 2, Set: map[string]string{"min.insync.replicas": "2"}}}

@@ -10,10 +10,10 @@ import (
 	"trial/faults/catalog"
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/where"
-	"trial/sim/internal/testrun"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // situation is the state of a run that has one.

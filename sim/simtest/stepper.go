@@ -9,11 +9,11 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/sim/internal/aiming"
-	"trial/sim/internal/virtualtime"
 	"trial/sim/report"
 	"trial/sim/service/promise"
 	"trial/sim/service/sequence"
+	"trial/sim/simtest/internal/aiming"
+	"trial/sim/simtest/internal/virtualtime"
 	"trial/sim/verdict"
 )
 

@@ -6,8 +6,8 @@ import (
 	"trial/faults"
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
-	"trial/sim/internal/aiming"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/aiming"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // watchSteps records the injection points that the services reach, if the attempt asks for that.

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/internal/driver"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/driver"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // handler processes one record. call runs a transaction.

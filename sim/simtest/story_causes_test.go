@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"trial/sim/cluster/plan"
-	"trial/sim/internal/driver"
 	"trial/sim/internal/gotest"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/driver"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // hasInOrder requires that a report matches patterns in this order.

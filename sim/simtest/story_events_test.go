@@ -12,9 +12,9 @@ import (
 
 	"trial/clock"
 	"trial/internal/data/xslices"
-	"trial/sim/internal/testrun"
 	"trial/sim/report/recording"
 	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/testrun"
 	"trial/sim/testkit/sweep"
 )
 

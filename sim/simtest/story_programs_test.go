@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // The programs in this file serve the tests of failure reports.

@@ -2,9 +2,9 @@ package simtest
 
 import (
 	"trial/faults"
-	"trial/sim/internal/testrun"
 	"trial/sim/service"
 	"trial/sim/service/rounds"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // chooseTimeouts sets the TCP timeouts of a run, and returns the round of its attempt without service.ShortTCPTimeouts.

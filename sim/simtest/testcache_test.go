@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"trial/sim/cluster/plan"
-	"trial/sim/internal/child"
 	"trial/sim/internal/gotest"
 	"trial/sim/linux"
+	"trial/sim/simtest/internal/child"
 )
 
 // engineOfProcesses has no driver in Go, and is never started.

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"trial/sim/internal/gotest"
-	"trial/sim/internal/testrun"
-	"trial/sim/internal/usercode"
+	"trial/sim/simtest/internal/testrun"
+	"trial/sim/simtest/internal/usercode"
 )
 
 // A test function may report to the testing.T of its test, which all runs share, and which stays failed. So its messages are

@@ -11,7 +11,7 @@ import (
 	"trial/sim/bubble"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scripted"
-	"trial/sim/internal/coroutine"
+	"trial/sim/simtest/internal/coroutine"
 )
 
 // thread is the goroutine of a Process. It runs only between two events, while the goroutine of the simulation waits for it.

@@ -13,10 +13,10 @@ import (
 	"trial/internal/file/atomicfile"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/internal/testrun"
 	"trial/sim/report/explain"
 	"trial/sim/report/recording"
 	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // recorder records a run for its timeline.

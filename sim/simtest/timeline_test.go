@@ -13,9 +13,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/sim/internal/driver"
-	"trial/sim/internal/testrun"
 	"trial/sim/report/timeline"
+	"trial/sim/simtest/internal/driver"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // readPage returns the data of a timeline page.

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"trial/internal/data/xslices"
-	"trial/sim/internal/testrun"
 	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // violation is what a test expects of a violated guarantee, in values that survive a new wording. Zero fields match anything, but

@@ -7,15 +7,15 @@ import (
 	"time"
 
 	"trial/internal/data/xslices"
-	"trial/sim/internal/child"
 	"trial/sim/internal/gotest"
-	"trial/sim/internal/testrun"
-	"trial/sim/internal/usercode"
 	"trial/sim/report"
 	"trial/sim/service/baseline"
 	"trial/sim/service/overview"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
+	"trial/sim/simtest/internal/child"
+	"trial/sim/simtest/internal/testrun"
+	"trial/sim/simtest/internal/usercode"
 )
 
 // violate fails the run with a violated guarantee. place precedes the headline, and code has the lines that explain the program's part.

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"trial/sim/cluster/plan"
-	"trial/sim/internal/driver"
 	"trial/sim/internal/gotest"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/driver"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // expectations checks which configs expect a run's failure.

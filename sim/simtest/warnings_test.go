@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/internal/driver"
 	"trial/sim/internal/gotest"
+	"trial/sim/simtest/internal/driver"
 )
 
 func TestAReportShowsEachFaultOnce(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 	"trial/engine/kafka/weakness"
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/internal/driver"
 	"trial/sim/internal/gotest"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/driver"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // biller copies orders to bills in transactions, one step at a time.

@@ -64,7 +64,7 @@ var allowedImports = []allowedImport{
 
 // suites are the packages that may import testing outside of test files: they have tests for other
 // packages to run.
-var suites = []string{"try", "sim/testkit/...", "disk/internal/disktest", "tests/...", "tools/storedplans", "tools/release/releasetest", "sim/simtest", "sim/simtest/gen", "sim/internal/property", "sim/internal/testrun", "sim/internal/child", "sim/internal/driver", "sim/testhost", "sim/bubble", "sim/internal/gotest", "sim/trialtest/..."}
+var suites = []string{"try", "sim/testkit/...", "disk/internal/disktest", "tests/...", "tools/storedplans", "tools/release/releasetest", "sim/simtest", "sim/simtest/gen", "sim/simtest/internal/property", "sim/simtest/internal/testrun", "sim/simtest/internal/child", "sim/simtest/internal/driver", "sim/testhost", "sim/bubble", "sim/internal/gotest", "sim/trialtest/..."}
 
 // Banned reports code that would break determinism.
 func (t *Tree) Banned() []string {

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/sim/internal/gotest"
-	"trial/sim/internal/property"
+	"trial/sim/simtest/internal/property"
 )
 
 // A failing run may be an aimed repeat, and Trial has shrunk its faults, so rapid's draws don't select it. A fail file therefore ends

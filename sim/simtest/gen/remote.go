@@ -18,7 +18,7 @@ import (
 
 	"trial/sim/internal/gotest"
 	"trial/sim/internal/process"
-	"trial/sim/internal/property"
+	"trial/sim/simtest/internal/property"
 )
 
 func init() {

@@ -11,9 +11,9 @@ import (
 
 	"trial/faults"
 	"trial/sim/cluster/run"
-	"trial/sim/internal/property"
 	"trial/sim/service"
 	"trial/sim/simtest"
+	"trial/sim/simtest/internal/property"
 )
 
 // Run runs a simtest.Run or simtest.Live test function as part of a rapid property:

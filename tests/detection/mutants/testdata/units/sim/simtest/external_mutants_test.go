@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/sim/cluster/run"
-	"trial/sim/internal/testrun"
+	"trial/sim/simtest/internal/testrun"
 )
 
 // With the checkers of the brokers' state disabled, only what franz-go observed shows the bugs.
