@@ -136,7 +136,7 @@ const (
 	AllSituations    = service.WholeList
 )
 
-// internal returns the config as the packages in sim/internal have it, without its defaults.
+// internal returns the config as the internal packages have it, without its defaults.
 func (c Config) internal() testconfig.Config {
 	return testconfig.Config{
 		Brokers: c.Brokers, Racks: c.Racks, Set: c.Set, RandomConfigs: c.RandomConfigs, Engine: c.Engine, Mutant: c.Mutant, Plan: c.Plan,

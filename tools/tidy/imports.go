@@ -105,8 +105,5 @@ func (r isolation) allows(pkg string) bool {
 
 // layerOf returns the index of a package's layer, or -1. A folder comes before its parent in layers.
 func layerOf(pkg string) int {
-	if under(pkg, "sim/internal/...") && !under(pkg, "sim/internal/gotest", "sim/internal/process", "sim/internal/seededrand", "sim/internal/tlsend") {
-		pkg = "sim/simtest" // only that package imports them
-	}
 	return slices.IndexFunc(layers, func(folder string) bool { return under(pkg, folder+"/...") })
 }

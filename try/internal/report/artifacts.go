@@ -26,7 +26,6 @@ import (
 	"trial/sim/service/promise"
 	"trial/sim/service/spec"
 	"trial/sim/verdict"
-	"trial/try/internal/outdir"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
@@ -60,7 +59,7 @@ func (r *Report) writeArtifacts(o *Run) {
 	dir, release, err := claimFolder(r.options.Artifacts, r.options.Begun)
 	if err == nil {
 		defer release()
-		err = errors.Join(outdir.Clear(dir, r.options.Recorded), r.writeTo(dir, o))
+		err = errors.Join(removeOwnFiles(dir, r.options.Recorded), r.writeTo(dir, o))
 	}
 	if err != nil {
 		r.Notes = append(r.Notes, verdict.Notef(writeFailed, "cannot write the files of this run: %v", err))
@@ -101,7 +100,7 @@ func (r *Report) writeTo(dir string, o *Run) (err error) {
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		content, failed := r.safeContent(name, files[name])
 		if failed == nil {
-			failed = outdir.Save(dir, name, content)
+			failed = saveOwn(dir, name, content)
 		}
 		err = errors.Join(err, failed)
 		if failed == nil {
@@ -185,7 +184,7 @@ var furtherFolder = regexp.MustCompile(`^([2-9]|[1-9]\d+|simulation|real-time|ka
 func clearFolders(root string, begun time.Time) (err error) {
 	entries, _ := os.ReadDir(root) // it may not exist yet
 	for _, e := range entries {
-		if dir := filepath.Join(root, e.Name()); e.IsDir() && furtherFolder.MatchString(e.Name()) && outdir.Has(dir) && shardsIn(dir) == 0 {
+		if dir := filepath.Join(root, e.Name()); e.IsDir() && furtherFolder.MatchString(e.Name()) && hasOwnFiles(dir) && shardsIn(dir) == 0 {
 			err = errors.Join(err, clearFolders(dir, begun))
 			_ = os.Remove(dir) // only if it is empty
 		}
@@ -194,7 +193,7 @@ func clearFolders(root string, begun time.Time) (err error) {
 }
 
 func clearFolder(dir, recorded string, begun time.Time) error {
-	if !outdir.Has(dir) {
+	if !hasOwnFiles(dir) {
 		return nil
 	}
 	release, err := lockFolder(dir, begun)
@@ -202,7 +201,7 @@ func clearFolder(dir, recorded string, begun time.Time) error {
 		return err
 	}
 	defer release()
-	return outdir.Clear(dir, recorded)
+	return removeOwnFiles(dir, recorded)
 }
 
 // shardsIn counts the reports of shards in a folder.

@@ -14,7 +14,6 @@ import (
 	"trial/sim/service/overview"
 	"trial/sim/service/search"
 	"trial/sim/verdict"
-	"trial/try/internal/outdir"
 )
 
 // WritePage writes the page of a report that has its final verdict, beside the other files. A test always has a folder for it.
@@ -43,7 +42,7 @@ func (r *Report) WritePage(title string) {
 
 // addArtifact writes a file that has no secrets, and lists it in the report.
 func (r *Report) addArtifact(dir, name string, content []byte) error {
-	if err := outdir.Save(dir, name, content); err != nil {
+	if err := saveOwn(dir, name, content); err != nil {
 		return err
 	}
 	if r.Artifacts == nil {

@@ -18,6 +18,7 @@ import (
 	"trial/sim/service/coverage"
 	"trial/sim/simtest/internal/child"
 	"trial/sim/simtest/internal/testrun"
+	"trial/sim/simtest/internal/usercode"
 )
 
 // Fuzz is simtest.Fuzz.
@@ -108,7 +109,7 @@ func findCoverage() *gotest.Coverage {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return nil
-	} else if info.Main.Path == "trial" {
+	} else if info.Main.Path == usercode.Simulator {
 		return gotest.FindCoverage("trial/examples")
 	}
 	return gotest.FindCoverage(info.Main.Path)

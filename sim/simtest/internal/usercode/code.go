@@ -3,6 +3,7 @@ package usercode
 import (
 	"cmp"
 	"path"
+	"reflect"
 	"runtime/debug"
 	"slices"
 	"strconv"
@@ -39,20 +40,20 @@ var ownModules = func() (own []string) {
 	}
 	for _, m := range append([]*debug.Module{&info.Main}, info.Deps...) {
 		local := m.Version == "(devel)" || m.Replace != nil && m.Replace.Version == "" || m.Replace != nil && m.Replace.Version == "(devel)"
-		if m.Path != "" && m.Path != simulator && local {
+		if m.Path != "" && m.Path != Simulator && local {
 			own = append(own, m.Path)
 		}
 	}
 	return own
 }()
 
-// simulator is the module of this package. Of its packages, only the examples are like the code of users.
-const simulator = "trial"
+// Simulator is Trial's module, whose path a release changes. Of its packages, only the examples are like the code of users.
+var Simulator = strings.TrimSuffix(reflect.TypeFor[Code]().PkgPath(), "/sim/simtest/internal/usercode")
 
 // Owns reports whether a frame is in the test's packages or in the user's modules.
 func (c Code) Owns(f Frame) bool {
 	pkg := PackagePath(f.Fn)
-	if c.IsInTest(f) || strings.HasPrefix(pkg, simulator+"/examples/") {
+	if c.IsInTest(f) || strings.HasPrefix(pkg, Simulator+"/examples/") {
 		return true
 	}
 	return slices.ContainsFunc(ownModules, func(m string) bool { return pkg == m || strings.HasPrefix(pkg, m+"/") })
@@ -60,8 +61,8 @@ func (c Code) Owns(f Frame) bool {
 
 // IsHarness reports whether a frame belongs to package simtest or to one of its parts, and not to their tests.
 func (c Code) IsHarness(f Frame) bool {
-	pkg := PackagePath(f.Fn)
-	return (pkg == simulator+"/sim/simtest" || strings.HasPrefix(pkg, simulator+"/sim/internal/")) && !strings.HasSuffix(f.File, "_test.go")
+	pkg := strings.TrimPrefix(PackagePath(f.Fn), Simulator)
+	return (pkg == "/sim/simtest" || pkg == "/sim/internal/gotest" || strings.HasPrefix(pkg, "/sim/simtest/internal/")) && !strings.HasSuffix(f.File, "_test.go")
 }
 
 // OriginOf says whose function or variable a name is. file may be "".
@@ -70,7 +71,7 @@ func (c Code) OriginOf(name, file string) memory.Origin {
 	switch host, _, _ := strings.Cut(pkg, "/"); {
 	case c.Owns(f) && !c.IsHarness(f):
 		return memory.Own
-	case strings.HasPrefix(pkg, simulator+"/"):
+	case strings.HasPrefix(pkg, Simulator+"/"):
 		return memory.Simulator
 	case strings.Contains(host, "."):
 		return memory.Library

@@ -1,10 +1,4 @@
-// Package outdir writes reports into a folder that the next run reuses, and removes those of the previous run.
-//
-// The folder may also hold the user's files, with any names. So a list in the folder has the checksum of each file that
-// Trial wrote, and only a file that still has this checksum is removed.
-//
-// Not here: locks, and the choice of the folder (the callers).
-package outdir
+package report
 
 import (
 	"cmp"
@@ -17,15 +11,18 @@ import (
 	"trial/internal/file/atomicfile"
 )
 
+// The next run reuses the folder of the reports, which may also hold the user's files, with any names. So a list in the folder has the
+// checksum of each file that Trial wrote, and only a file that still has this checksum is removed.
+
 const listFile = ".trial-files"
 
-// entry returns a line of the list, in the format of sha256sum.
-func entry(name string, content []byte) string {
+// listLine returns a line of the list, in the format of sha256sum.
+func listLine(name string, content []byte) string {
 	return fmt.Sprintf("%x  %s\n", sha256.Sum256(content), name)
 }
 
-// Save writes a file whole or not at all, and lists it for Clear. It creates the folder.
-func Save(dir, name string, content []byte) error {
+// saveOwn writes a file whole or not at all, and lists it for removeOwnFiles. It creates the folder.
+func saveOwn(dir, name string, content []byte) error {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return err
 	}
@@ -33,22 +30,22 @@ func Save(dir, name string, content []byte) error {
 	if err != nil {
 		return err
 	}
-	_, err = list.WriteString(entry(name, content))
+	_, err = list.WriteString(listLine(name, content))
 	if err := cmp.Or(err, list.Close()); err != nil {
 		return err
 	}
 	return atomicfile.Save(filepath.Join(dir, name), content)
 }
 
-// Has reports whether Save has written to a folder.
-func Has(dir string) bool {
+// hasOwnFiles reports whether saveOwn has written to a folder.
+func hasOwnFiles(dir string) bool {
 	_, err := os.Stat(filepath.Join(dir, listFile))
 	return err == nil
 }
 
-// Clear removes the files that Save has written, unless they were changed since. It spares the file at the path keep.
-func Clear(dir, keep string) (err error) {
-	if !Has(dir) {
+// removeOwnFiles removes the files that saveOwn has written, unless they were changed since. It spares the file at the path keep.
+func removeOwnFiles(dir, keep string) (err error) {
+	if !hasOwnFiles(dir) {
 		return nil
 	}
 	list, err := os.ReadFile(filepath.Join(dir, listFile))
@@ -64,7 +61,7 @@ func Clear(dir, keep string) (err error) {
 		if missing != nil || !info.Mode().IsRegular() {
 			continue
 		}
-		if content, _ := os.ReadFile(file); entry(name, content) != line {
+		if content, _ := os.ReadFile(file); listLine(name, content) != line {
 			continue
 		}
 		if os.SameFile(info, kept) {
