@@ -23,6 +23,12 @@ var (
 	ids     []string
 )
 
+// Each command has a line of its own, so that a screen doesn't break it.
+const needsOverlay = `mutant %s is not in this binary. In a clone of Trial, run:
+  go run -overlay "$(go run ./tools/mutants)" ./cmd/simrun ARGS
+For a Go test, point a replace directive at the clone, and run:
+  go test -overlay "$(go run -C CLONE ./tools/mutants)" ARGS`
+
 // Check returns an error unless id is empty or this binary has that mutant. The error says how to build one that does.
 func Check(id string) error {
 	switch {
@@ -31,8 +37,7 @@ func Check(id string) error {
 	case id == REP01:
 		return errors.New("mutant REP-01: this binary contains no mutants; build it with: go build -tags mutants ./cmd/simrun")
 	case Overlay == "":
-		return fmt.Errorf(`mutant %s is not in this binary; in a clone of Trial, run: go run -overlay "$(go run ./tools/mutants)" ./cmd/simrun ARGS; `+
-			`for a Go test, point a replace directive at the clone and run: go test -overlay "$(go run -C CLONE ./tools/mutants)" ARGS`, id)
+		return fmt.Errorf(needsOverlay, id)
 	}
 	if best := spell.Closest(strings.ToUpper(id), ids, 3); best != "" {
 		return fmt.Errorf("unknown mutant %q; did you mean %s?", id, best)

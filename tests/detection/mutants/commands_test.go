@@ -39,5 +39,5 @@ func TestTheCommandOfTheErrorRunsTheTestOfAUser(t *testing.T) {
 
 // commandOf returns a command from the error of a binary without the overlay, up to its arguments.
 func commandOf(t *testing.T, start string, refusal usertest.Result) string {
-	return usertest.Find(t, strings.Join(strings.Fields(refusal.Output), " "), "("+start+" -overlay .*? )ARGS")
+	return usertest.Find(t, refusal.Output, "("+start+" -overlay .*? )ARGS")
 }
