@@ -180,8 +180,10 @@ func (c *collector) line(text string) {
 		return
 	}
 	var l anyLine
-	start := strings.IndexByte(text, '{')
-	if start < 0 || json.Unmarshal([]byte(text[start:]), &l) != nil || l.Type == "" && l.Hash == "" {
+	// A broken line sets no field. A key can have another type in each kind of line, and Unmarshal then still sets the others.
+	_, object, _ := strings.Cut(text, "{")
+	_ = json.Unmarshal([]byte("{"+object), &l)
+	if l.Type == "" && l.Hash == "" {
 		c.Skipped++
 		if p := c.parts[c.input]; p != nil && strings.HasPrefix(text, `{"`) {
 			p.cut = true

@@ -33,3 +33,12 @@ func TestPartsThatHaveOneMistakeAreMerged(t *testing.T) {
 		slices.Reverse(parts)
 	}
 }
+
+// The key unsafe has objects in the line of a run, and strings in that of a failure.
+func TestARunThatLosesRecordsInModeLosslessIsCollected(t *testing.T) {
+	const line = `{"seed":"0x1","hash":"ab","verdict":"fail","rules":["lossless"],"unsafe":[{"setting":"acks=1"}]}`
+	r, err := Collect([]string{"-"}, strings.NewReader(line), nil)
+	if err != nil || r.Failed != 1 || len(r.Failures) != 1 {
+		t.Errorf("%+v, %v", r, err)
+	}
+}
