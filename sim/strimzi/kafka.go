@@ -2,6 +2,7 @@ package strimzi
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -136,8 +137,9 @@ func (l *loader) readConfig(f field) {
 	if len(l.errs) == 0 {
 		if err := kafka.Validate(settings); err != nil {
 			at := f.value
-			for _, kv := range l.config { // the error message starts with the name of the invalid config
-				if strings.HasPrefix(err.Error(), kv.name) {
+			for _, kv := range l.config { // blame the last config without which the others are valid
+				others := maps.Clone(settings)
+				if delete(others, kv.name); kafka.Validate(others) == nil {
 					at = kv.value
 				}
 			}
