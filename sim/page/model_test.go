@@ -2,14 +2,13 @@ package page
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"io/fs"
 	"os"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -18,14 +17,12 @@ import (
 func TestModelsAreTheSameInBothLanguages(t *testing.T) {
 	for _, m := range []struct{ from, to string }{
 		{"../../sim/report/timeline/model.go", "src/timeline/model.ts"},
+		{"../../sim/report/failure.go", "src/report/failure.ts"},
 		{"../../sim/service/overview/model.go", "src/report/model.ts"},
 		{"../../sim/lessons/play/protocol.go", "src/live/protocol.ts"},
 		{"../../host/internal/monitor/model.go", "src/cluster/model.ts"},
 	} {
 		want, err := typeScript(m.from)
-		if errors.Is(err, fs.ErrNotExist) {
-			continue
-		}
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -48,6 +45,9 @@ func typeScript(name string) ([]byte, error) {
 	}
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "// Written from %s by a test: see CONTRIBUTING.md.\n", strings.TrimPrefix(name, "../../"))
+	if slices.ContainsFunc(file.Imports, func(im *ast.ImportSpec) bool { return strings.HasSuffix(im.Path.Value, `/sim/report"`) }) {
+		b.WriteString("import type { Failure } from './failure.ts';\n")
+	}
 	for _, d := range file.Decls {
 		decl, ok := d.(*ast.GenDecl)
 		if !ok || decl.Tok != token.TYPE {
@@ -65,13 +65,23 @@ func typeScript(name string) ([]byte, error) {
 			b.WriteByte('\n')
 			comment(&b, "", doc)
 			if st, ok := s.Type.(*ast.StructType); ok {
-				fmt.Fprintf(&b, "export interface %s {\n%s}\n", s.Name.Name, fields(st))
+				fmt.Fprintf(&b, "export interface %s %s{\n%s}\n", s.Name.Name, extends(st), fields(st))
 			} else {
 				fmt.Fprintf(&b, "export type %s = %s;\n", s.Name.Name, typeOf(s.Type))
 			}
 		}
 	}
 	return b.Bytes(), nil
+}
+
+// extends returns the clause for an embedded struct.
+func extends(s *ast.StructType) string {
+	for _, f := range s.Fields.List {
+		if embedded, ok := f.Type.(*ast.SelectorExpr); ok && f.Names == nil {
+			return "extends " + embedded.Sel.Name + " "
+		}
+	}
+	return ""
 }
 
 func fields(s *ast.StructType) string {

@@ -1,4 +1,5 @@
 // Written from sim/service/overview/model.go by a test: see CONTRIBUTING.md.
+import type { Failure } from './failure.ts';
 
 /** Doc is the data of the page. */
 export interface Doc {
@@ -56,7 +57,7 @@ export interface Row {
 }
 
 /** Story tells a failure or a warning. */
-export interface Story {
+export interface Story extends Failure {
   warning?: boolean;
   /** Repeats is set if another story shows the same mistake. The list of findings then omits this one; its Rows still link to it. */
   repeats?: boolean;
@@ -64,13 +65,8 @@ export interface Story {
   single?: boolean;
   rows?: string[]; // the names of those that have shown it
   promise?: string;
-  headline: string;
-  cause?: string;
-  expected?: string;
-  actual?: string;
   intro?: string[];
   steps?: Step[];
-  should?: string;
   facts?: string[];
   code?: import('../timeline/model.ts').Code[];
   texts?: Labelled[]; // whose lines matter, such as output and stacks
