@@ -51,7 +51,7 @@ func TestAPlantedDifferenceInAGroupOrATransactionIsFound(t *testing.T) {
 	} {
 		p, other := twoWorkers(t, c.settings, c.faults), twoWorkers(t, c.settings, c.faults)
 		c.change(&other)
-		list := compare.Differences(&p, compare.Run{"a", observe(t, p)}, compare.Run{"b", observe(t, other)})
+		list := compare.Differences(&p, compare.Run{Engine: "a", Observed: observe(t, p)}, compare.Run{Engine: "b", Observed: observe(t, other)})
 		got := xslices.Map(list, func(d compare.Difference) compare.Kind { return d.Kind })
 		if (got == nil) != (c.want == nil) || slices.ContainsFunc(c.want, func(k compare.Kind) bool { return !slices.Contains(got, k) }) {
 			t.Errorf("%s: %v, want %v", name, list, c.want)
@@ -78,7 +78,7 @@ func TestGroupsTransactionsAndErrorsAreObserved(t *testing.T) {
 	leaks := *o
 	leaks.Transactors = slices.Clone(o.Transactors)
 	leaks.Transactors[0].Aborted.Visible, leaks.Transactors[0].Committed.Visible = 1, 49
-	if list := compare.Differences(&p, compare.Run{"a", o}, compare.Run{"b", &leaks}); len(list) != 1 || list[0].Kind != compare.Outcomes {
+	if list := compare.Differences(&p, compare.Run{Engine: "a", Observed: o}, compare.Run{Engine: "b", Observed: &leaks}); len(list) != 1 || list[0].Kind != compare.Outcomes {
 		t.Errorf("an aborted record is visible in place of a committed one: %v", list)
 	}
 	only := compare.OnlyErrors(o.Errors, observe(t, twoWorkers(t, "aborts=3", "")).Errors)

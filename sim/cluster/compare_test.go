@@ -60,7 +60,7 @@ func TestARealDifferenceIsFound(t *testing.T) {
 		p := parse(t, topic+c.faults)
 		other := p.Clone()
 		c.change(&other)
-		list := compare.Differences(&p, compare.Run{"a", observe(t, p)}, compare.Run{"b", observe(t, other)})
+		list := compare.Differences(&p, compare.Run{Engine: "a", Observed: observe(t, p)}, compare.Run{Engine: "b", Observed: observe(t, other)})
 		if got := xslices.Map(list, func(d compare.Difference) compare.Kind { return d.Kind }); !slices.Equal(got, c.want) {
 			t.Errorf("%s: %v, want %v", c.faults, list, c.want)
 		}
@@ -86,12 +86,12 @@ func TestOnlyALaggingFollowerGetsTheToleranceOfTheLagCheck(t *testing.T) {
 	p := parse(t, "topic t replicas=2")
 	shrinks := func(ms int64, nodes ...compare.NodeEvent) compare.Run {
 		states := []compare.State{{Leader: 1, ISR: []int32{1, 2}}, {Ms: ms, Leader: 1, ISR: []int32{1}}}
-		return compare.Run{"", &compare.Observed{Partitions: []compare.Partition{{"t-0", states}}, Nodes: nodes}}
+		return compare.Run{Engine: "", Observed: &compare.Observed{Partitions: []compare.Partition{{Name: "t-0", States: states}}, Nodes: nodes}}
 	}
 	if list := compare.Differences(&p, shrinks(10_000), shrinks(20_000)); list != nil {
 		t.Errorf("by the leader: %v", list)
 	}
-	if list := compare.Differences(&p, shrinks(10_000, compare.NodeEvent{10_000, 2, "fenced"}), shrinks(20_000, compare.NodeEvent{20_000, 2, "fenced"})); list == nil {
+	if list := compare.Differences(&p, shrinks(10_000, compare.NodeEvent{Ms: 10_000, Node: 2, What: "fenced"}), shrinks(20_000, compare.NodeEvent{Ms: 20_000, Node: 2, What: "fenced"})); list == nil {
 		t.Error("by the controller: no difference")
 	}
 }
@@ -111,13 +111,13 @@ func TestAReassignmentWaitsForItsBrokerOrIsCancelled(t *testing.T) {
 func TestAnotherRunGetsTheSamePlacement(t *testing.T) {
 	t.Parallel()
 	p := parse(t, "topic t partitions=6 replicas=2\nfaults\n5s kill n1 for 15s")
-	first, other := compare.Run{"a", observe(t, p)}, p.Clone()
+	first, other := compare.Run{Engine: "a", Observed: observe(t, p)}, p.Clone()
 	other.Seed++
-	if compare.Differences(&p, first, compare.Run{"b", observe(t, other)}) == nil {
+	if compare.Differences(&p, first, compare.Run{Engine: "b", Observed: observe(t, other)}) == nil {
 		t.Fatal("both seeds place the replicas alike")
 	}
 	first.Place(&other)
-	if list := compare.Differences(&p, first, compare.Run{"b", observe(t, other)}); list != nil {
+	if list := compare.Differences(&p, first, compare.Run{Engine: "b", Observed: observe(t, other)}); list != nil {
 		t.Error(list)
 	}
 }
@@ -131,7 +131,7 @@ func TestComparablePlansDoNotDependOnLuck(t *testing.T) {
 		}
 		other := p.Clone()
 		other.Seed, other.Net.Latency, other.Net.Jitter = seed+1, 3*clock.Millisecond, 5*clock.Millisecond
-		list := compare.Differences(&p, compare.Run{"a", observe(t, p)}, compare.Run{"b", observe(t, other)})
+		list := compare.Differences(&p, compare.Run{Engine: "a", Observed: observe(t, p)}, compare.Run{Engine: "b", Observed: observe(t, other)})
 		if slices.ContainsFunc(list, func(d compare.Difference) bool { return d.Decides(&p) }) {
 			t.Errorf("seed %#x: %v", seed, list)
 		}

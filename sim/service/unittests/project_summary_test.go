@@ -31,7 +31,7 @@ func TestWhatIsAcceptedIsSimulatedOrNamed(t *testing.T) {
 
 func TestBothFormsOfTmpfsAreRead(t *testing.T) {
 	p := loadServices(t, "x: {image: x, tmpfs: [/a/, '/b:mode=770,uid=5,gid=6'], volumes: [{type: tmpfs, target: /c, tmpfs: {mode: 0o700}}]}")
-	if got, want := fmt.Sprint(p.Services[0].InMemory), fmt.Sprint([]project.Tmpfs{{"/c", 0o700, 0, 0}, {"/a", 0o1777, 0, 0}, {"/b", 0o770, 5, 6}}); got != want {
+	if got, want := fmt.Sprint(p.Services[0].InMemory), fmt.Sprint([]project.Tmpfs{{Target: "/c", Mode: 0o700, UID: 0, GID: 0}, {Target: "/a", Mode: 0o1777, UID: 0, GID: 0}, {Target: "/b", Mode: 0o770, UID: 5, GID: 6}}); got != want {
 		t.Errorf("%s, want %s", got, want)
 	}
 }

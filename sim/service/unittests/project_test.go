@@ -28,7 +28,7 @@ func load(t *testing.T, o project.Options, files map[string]string) (*project.Pr
 		if err := yaml.Unmarshal([]byte(files[filepath.Base(name)]), &doc); err != nil {
 			t.Fatal(err)
 		}
-		o.Files = append(o.Files, project.File{name, doc.Content[0]})
+		o.Files = append(o.Files, project.File{Name: name, Content: doc.Content[0]})
 	}
 	return project.Load(o)
 }
