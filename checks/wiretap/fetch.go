@@ -22,9 +22,17 @@ type sessionKey struct {
 
 // readerKey identifies the consumers of a partition on one machine.
 type readerKey struct {
-	client int32
-	p      Partition
+	client  int32
+	session int32 // 0 or GrouplessSession
+	p       Partition
 }
+
+// GrouplessSession is the Session in the events of a connection that MarkGroupless has marked. All other events have 0.
+const GrouplessSession = 1 << 20
+
+// MarkGroupless notes that an open connection belongs to a consumer without a group. A fetch doesn't show that, so the tap otherwise
+// takes all consumers of a partition on one machine for one.
+func (t *Tap) MarkGroupless(id int) { t.conns[id].session = GrouplessSession }
 
 // isIdleFetch reports whether a request is an incremental fetch that changes nothing in its session.
 func isIdleFetch(request kmsg.Request) bool {
@@ -51,10 +59,10 @@ func (t *Tap) fetch(c *conn, at time.Duration, request kmsg.Request) answer {
 		for _, rp := range rt.Partitions {
 			p := t.partition(rt.Topic, rt.TopicID, rp.Partition)
 			s[p], t.read[p] = rp.FetchOffset, true
-			k := readerKey{c.client, p}
+			k := readerKey{c.client, c.session, p}
 			if before, reads := t.readers[k]; !reads || before != rp.FetchOffset {
 				t.readers[k] = rp.FetchOffset
-				t.add(at, c.client, p, history.Event{Kind: history.Positioned, Offset: rp.FetchOffset})
+				t.add(at, c.client, p, history.Event{Kind: history.Positioned, Session: c.session, Offset: rp.FetchOffset})
 			}
 		}
 	}
@@ -68,7 +76,7 @@ func (t *Tap) fetch(c *conn, at time.Duration, request kmsg.Request) answer {
 			for i, rp := range rt.Partitions {
 				p := t.partition(rt.Topic, rt.TopicID, rp.Partition)
 				if next, asked := s[p]; asked && rp.ErrorCode == 0 {
-					t.fetched(at, readerKey{c.client, p}, next, req.IsolationLevel == 1, &rt.Partitions[i])
+					t.fetched(at, readerKey{c.client, c.session, p}, next, req.IsolationLevel == 1, &rt.Partitions[i])
 				}
 			}
 		}
@@ -76,9 +84,10 @@ func (t *Tap) fetch(c *conn, at time.Duration, request kmsg.Request) answer {
 }
 
 // LeavesOut reports whether a machine has sent fetches since a time, and the latest one of each connection lacks a partition.
+// Connections marked as groupless don't count.
 func (t *Tap) LeavesOut(machine string, p Partition, since time.Duration) (fetches bool) {
 	for _, c := range t.conns { // unordered: the result is the same
-		if t.machines[c.client] != machine || c.fetched < since {
+		if t.machines[c.client] != machine || c.session == GrouplessSession || c.fetched < since {
 			continue
 		}
 		if _, has := c.fetching[p]; has {
@@ -89,10 +98,10 @@ func (t *Tap) LeavesOut(machine string, p Partition, since time.Duration) (fetch
 	return fetches
 }
 
-// FetchesAt reports whether the latest fetch on a connection of a machine came after a time, and asked for an offset of a partition.
-func (t *Tap) FetchesAt(machine string, p Partition, offset int64, after time.Duration) bool {
+// FetchesAt reports whether the latest fetch on a connection of an event's consumer came after that event, and asked for its offset.
+func (t *Tap) FetchesAt(e *history.Event) bool {
 	for _, c := range t.conns { // unordered: any
-		if next, has := c.fetching[p]; has && next == offset && t.machines[c.client] == machine && c.fetched >= after {
+		if next, has := c.fetching[t.Partition(e)]; has && next == e.Offset && t.machines[c.client] == t.Machine(e) && c.session == e.Session && c.fetched >= Time(e.At) {
 			return true
 		}
 	}
@@ -108,7 +117,7 @@ func (t *Tap) fetched(at time.Duration, k readerKey, next int64, committed bool,
 		r.aborted = slices.SortedFunc(slices.Values(rp.AbortedTransactions), func(a, b abortedTxn) int { return cmp.Compare(a.FirstOffset, b.FirstOffset) })
 		if stable := rp.LastStableOffset; 0 <= stable && stable < rp.HighWatermark && t.held[k] != stable+1 {
 			t.held[k] = stable + 1
-			t.add(at, k.client, k.p, history.Event{Kind: history.FetchDone, Outcome: history.OK, Offset: stable, Committed: true})
+			t.add(at, k.client, k.p, history.Event{Kind: history.FetchDone, Session: k.session, Outcome: history.OK, Offset: stable, Committed: true})
 		}
 	}
 	for batch, rest, err := record.Next(rp.RecordBatches); err == nil && batch.Check() == nil; batch, rest, err = record.Next(rest) {
@@ -123,7 +132,8 @@ func (t *Tap) fetched(at time.Duration, k readerKey, next int64, committed bool,
 				if x.Offset >= next {
 					t.lastMove = at
 					t.add(at, k.client, k.p, history.Event{
-						Kind: history.Delivered, Offset: x.Offset, Label: history.ContentLabel(x.Key, t.ValueOf(x.Value)), LeaderEpoch: batch.LeaderEpoch(), Committed: committed,
+						Kind: history.Delivered, Session: k.session, Offset: x.Offset, Label: history.ContentLabel(x.Key, t.ValueOf(x.Value)),
+						LeaderEpoch: batch.LeaderEpoch(), Committed: committed,
 					})
 					if t.OnDelivery != nil {
 						t.OnDelivery(x.Key, t.ValueOf(x.Value))
@@ -182,7 +192,7 @@ func (t *Tap) listOffsets(c *conn, _ time.Duration, request kmsg.Request) answer
 			for _, rp := range rt.Partitions {
 				p := Partition{rt.Topic, int(rp.Partition)}
 				if q := queries[p]; (q == -1 || q == -2) && rp.ErrorCode == 0 {
-					t.add(at, c.client, p, history.Event{Kind: history.ListDone, Outcome: history.OK, Query: q, Offset: rp.Offset})
+					t.add(at, c.client, p, history.Event{Kind: history.ListDone, Session: c.session, Outcome: history.OK, Query: q, Offset: rp.Offset})
 				}
 			}
 		}

@@ -149,7 +149,7 @@ func (t *Tap) assign(at time.Duration, m *member, all []Partition) {
 		t.assigned[offsetKey{m.group, p}] = true
 		t.owners[offsetKey{m.group, p}], m.owned = m, append(m.owned, p)
 		t.add(at, m.client, p, history.Event{Kind: history.Assigned, Group: m.group, Generation: m.generation, Why: m.id})
-		delete(t.readers, readerKey{m.client, p})
+		delete(t.readers, readerKey{client: m.client, p: p})
 	}
 }
 

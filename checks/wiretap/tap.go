@@ -100,6 +100,7 @@ func New() *Tap {
 // conn is a connection of a client node to the broker with an address.
 type conn struct {
 	client   int32
+	session  int32 // see MarkGroupless
 	broker   string
 	inFlight []*Batch // and some that have got their responses since
 	use      *Use     // of its machine; see useBy

@@ -5,7 +5,7 @@ package wiretap
 func (t *Tap) Unfinished(client int32) (n int64) {
 	for k, m := range t.owners { // unordered: a sum
 		if m.client == client {
-			n += max(t.readers[readerKey{client, k.p}]-max(t.offsets[k]-1, 0), 0)
+			n += max(t.readers[readerKey{client: client, p: k.p}]-max(t.offsets[k]-1, 0), 0)
 		}
 	}
 	return n

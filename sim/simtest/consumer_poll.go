@@ -118,7 +118,7 @@ func (k *consumer) startPoll(timeout time.Duration) *scripted.Polled {
 func (k *consumer) polled(records []Record) []Record {
 	defer k.c.own()()
 	for _, r := range records {
-		k.c.saw.Polled(k.g.Name(), promise.Record(r), time.Duration(k.c.stage.Now()))
+		k.c.saw.Polled(k.identity(), promise.Record(r), time.Duration(k.c.stage.Now()))
 	}
 	return records
 }

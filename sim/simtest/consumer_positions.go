@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"slices"
 
+	"trial/checks/wiretap"
 	"trial/client"
 	"trial/sim/cluster/scripted"
+	"trial/sim/service/ledger"
 )
 
 // TopicPartition names a partition, with the fields Topic (a string) and Partition (an int32). It prints as orders-0.
@@ -48,7 +50,20 @@ func (k *consumer) Seek(p TopicPartition, offset int64) error {
 	if offset < 0 {
 		return fmt.Errorf("%v@%d: %w", p, offset, scripted.ErrNegativeOffset)
 	}
-	return scripted.Seek(k.g, p, offset)
+	return k.seek(p, offset)
+}
+
+// seek takes an offset, scripted.FromStart or scripted.FromEnd.
+func (k *consumer) seek(p TopicPartition, to int64) error {
+	err := scripted.Seek(k.g, p, to)
+	if err == nil {
+		k.c.saw.Sought(k.identity(), wiretap.Partition{Topic: p.Topic, Number: int(p.Partition)}, to == scripted.FromEnd, wiretap.Time(k.c.stage.Now()))
+	}
+	return err
+}
+
+func (k *consumer) identity() ledger.Consumer {
+	return ledger.Consumer{Machine: k.g.Name(), Groupless: scripted.IsStandalone(k.g)}
 }
 
 // SeekToBeginning seeks to the first offsets of the partitions, or of all assigned ones if you name none. As in Java, the
@@ -65,7 +80,7 @@ func (k *consumer) seekTo(which int64, parts []TopicPartition) error {
 	if len(parts) == 0 {
 		parts = scripted.Assigned(k.g)
 	}
-	return forEach(parts, func(p TopicPartition) error { return scripted.Seek(k.g, p, which) })
+	return forEach(parts, func(p TopicPartition) error { return k.seek(p, which) })
 }
 
 // Pause stops Poll from returning records of the partitions until Resume. Keep polling meanwhile, or the consumer leaves

@@ -23,6 +23,7 @@ func (c *Cluster) observe() sequence.Run {
 	r.Faults, r.Log, r.Changed = c.log.Script.Story, slices.Clone(c.faultLog), c.changed > c.calmed
 	logs := c.effects
 	r.Effects = func() []promise.Effect { return slices.Concat(xslices.Map(logs, (*Effects).all)...) }
+	r.Surroundings.AllEffects = r.Effects
 	r.NewResult = func(machine string) (last time.Duration) {
 		for _, e := range logs {
 			last = max(last, promise.NewEffect(e.all(), machine))

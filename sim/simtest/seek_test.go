@@ -116,3 +116,27 @@ func TestAnEntryForTheSeekOfOneServiceRejectsThatOfAnother(t *testing.T) {
 		t.Error("an older entry without a service would accept the seek")
 	}
 }
+
+func TestAnAcceptedStallRejectsASeekPastTheLastRecords(t *testing.T) {
+	dropping := func(then func(*GroupConsumer)) (string, baseline.Entry) {
+		return lossOfOrders(t, "", func(c *Cluster, done *Effects) {
+			c.Service("billing", 1, func(p *Process) error {
+				in := p.GroupConsumer("billing", "orders", Earliest, ManualCommit)
+				for {
+					for _, r := range in.Poll(time.Second) {
+						if r.Value == lastOrder {
+							then(in)
+						} else {
+							done.Add(r.Value)
+						}
+					}
+				}
+			})
+		})
+	}
+	cause, seek := dropping(func(in *GroupConsumer) { in.SeekToEnd() })
+	_, stall := dropping(func(in *GroupConsumer) { in.EndOffsets(in.AssignedPartitions()...) })
+	if cause != "jumped-to-end" || !seek.IsSilentLoss() || stall.Harm != identity.Standstill.Name() || stall.Covers(seek) {
+		t.Errorf("the cause of the seek is %q, and the entries are %+v and %+v", cause, seek, stall)
+	}
+}

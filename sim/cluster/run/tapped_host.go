@@ -70,6 +70,18 @@ func (t *tappedHost) Dial(addr string, handler engine.ConnHandler) engine.ConnID
 	return c.id
 }
 
+// Groupless returns the host for a consumer without a group, so that the tap can tell it from a group member in the same process.
+func (t *tappedHost) Groupless() engine.Host { return grouplessHost{t} }
+
+type grouplessHost struct{ *tappedHost }
+
+// Dial implements engine.Host.
+func (t grouplessHost) Dial(addr string, handler engine.ConnHandler) engine.ConnID {
+	id := t.tappedHost.Dial(addr, handler)
+	t.s.run.tap.MarkGroupless(t.conns[t.index(id)].number)
+	return id
+}
+
 // Send implements engine.Host.
 func (t *tappedHost) Send(id engine.ConnID, b *engine.Buf) {
 	moment, awaited := t.before(id, b.B)

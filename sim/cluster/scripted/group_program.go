@@ -95,7 +95,11 @@ func (l *groupProgram) start() {
 	l.starts++
 	cfg := consumerCallbacks(l.node.Cluster, l.g.cfg.Consumer, l)
 	cfg.Stream += strconv.Itoa(l.starts)
-	k, err := client.NewConsumer(l.h, cfg)
+	h := l.h
+	if tapped, ok := h.(interface{ Groupless() engine.Host }); ok && l.g.alone {
+		h = tapped.Groupless()
+	}
+	k, err := client.NewConsumer(h, cfg)
 	if err != nil {
 		l.node.Exit(l.h, err)
 		return

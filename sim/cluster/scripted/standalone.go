@@ -19,6 +19,9 @@ func (s *Clients) StandaloneConsumer(name string, change ...func(*GroupConsumerC
 	return g, nil
 }
 
+// IsStandalone reports whether a consumer has no group.
+func IsStandalone(g *GroupConsumer) bool { return g.alone }
+
 func (c GroupConsumerConfig) validateStandalone() error {
 	hasCallback := c.OnAssigned != nil || c.OnRevoked != nil || c.OnLost != nil || c.OnAssigning != nil || c.Assign != nil
 	switch {

@@ -237,10 +237,15 @@ func Waiting(x *ledger.Loss, loss Loss, missing ledger.Records) ledger.Records {
 		}
 	}
 	members, positions := map[string]bool{}, map[wiretap.Partition]int64{}
-	for _, e := range x.EventsOf(history.Assigned, history.Positioned) {
-		if e.Kind == history.Assigned && e.Group == x.Group {
+	delivered := map[wiretap.Partition]time.Duration{}
+	for _, e := range x.EventsOf(history.Assigned, history.Positioned, history.Delivered, history.ListDone) {
+		switch {
+		case e.Kind == history.Assigned && e.Group == x.Group:
 			members[e.Machine] = true
-		} else if e.Kind == history.Positioned && members[e.Machine] {
+		case !members[e.Machine] || e.Consumer().Groupless:
+		case e.Kind == history.Delivered:
+			delivered[e.In] = e.At
+		case e.Kind == history.Positioned || x.SoughtEnd(delivered[e.In], e):
 			positions[e.In] = e.Offset
 		}
 	}

@@ -157,6 +157,8 @@ func signOf(x *ledger.Loss, t Trail) Sign {
 		return Pending
 	case r.IsRequest() || x.IsShared() || x.Discarded != nil:
 		return Consumed
+	case x.Skip != nil && x.Skip.PastFetched:
+		return Reset
 	}
 	got := x.Last(ledger.Forever, ledger.Delivers(r))
 	isLater := func(e *ledger.ClientEvent) bool { return e != nil && (got == nil || e.At >= got.At) }

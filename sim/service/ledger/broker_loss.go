@@ -101,6 +101,8 @@ type Skip struct {
 	// LostTail is nil unless the record got the offset of a lost one. KeptPosition says that a consumer then simply read on.
 	LostTail     *LostTail
 	KeptPosition bool
+	// PastFetched says that a process fetched all records and then sought to the end. Began is the lookup of that end.
+	PastFetched bool
 }
 
 // IsReset reports whether the consumer started at the end because its group never had an offset. x may be nil.

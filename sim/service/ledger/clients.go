@@ -25,6 +25,17 @@ type ClientEvent struct {
 	Deliveries int16 // of a record in a share group
 }
 
+// Consumer identifies the consumers on a machine as far as the tap can tell them apart.
+type Consumer struct {
+	Machine   string
+	Groupless bool // only known of simulated clients
+}
+
+// Consumer returns the consumer of a fetch, a delivery or a lookup.
+func (e *ClientEvent) Consumer() Consumer {
+	return Consumer{e.Machine, e.Session == wiretap.GrouplessSession}
+}
+
 // ClientEvents are in the order of time. A commit is one event, with its result.
 type ClientEvents []*ClientEvent
 

@@ -66,12 +66,12 @@ func (p *Partition) Consumption(got *ClientEvent) Event {
 	e, member := got.As(Consumed), p.Membership(got.Machine)
 	e.ID, e.Group, e.Shared = EventID{DeliveryLog, got.Index}, member.Group, member.Shared
 	e.Record = Record{Topic: got.In.Topic, Partition: got.In.Number, Offset: got.Offset}
-	polls := p.polls[got.Machine]
+	polls := p.polls[got.Consumer()]
 	if len(polls) == 0 {
 		return e
 	}
 	all := p.selectEvents(func(k history.Kind, in wiretap.Partition) bool { return k == history.Delivered && in == got.In })
-	again := all.Next(got.At+1, func(x *ClientEvent) bool { return x.Machine == got.Machine && x.Offset == got.Offset })
+	again := all.Next(got.At+1, func(x *ClientEvent) bool { return x.Consumer() == got.Consumer() && x.Offset == got.Offset })
 	poll := xslices.Find(polls, func(x *recording.OffsetRange) bool { return x.At >= got.At && x.Has(got.In, got.Offset) })
 	if e.Polled = poll != nil && (again == nil || poll.At < again.At); e.Polled {
 		e.At = poll.At

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/checks/history"
 	"trial/checks/wiretap"
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/run"
@@ -29,9 +30,10 @@ type History struct {
 	Spans []Span     // of the faults that end by themselves
 	Steps FaultSteps // of the compound faults
 
-	polls   map[string][]recording.OffsetRange // by machine
-	sent    Records                            // see Sent
-	replies [][2]time.Duration                 // when each of their batches had been answered and acknowledged
+	polls   map[Consumer][]recording.OffsetRange
+	atEnd   map[reading]time.Duration // see Sought
+	sent    Records                   // see Sent
+	replies [][2]time.Duration        // when each of their batches had been answered and acknowledged
 }
 
 // Rerun says what became of a lost record in a run without its kill. If a process commits past a record and is killed a moment later,
@@ -61,22 +63,45 @@ func (h *History) LastsUntil(f Fault, until time.Duration) bool {
 	return f.Time() >= until || slices.ContainsFunc(h.Spans, func(x Span) bool { return x.From == f.Time() && x.To >= until })
 }
 
-// Polled notes that Poll has returned a record to the application on a machine. Only simulated clients can report that.
-func (h *History) Polled(machine string, r Record, at time.Duration) {
-	own := h.polls[machine]
+// Polled notes that Poll has returned a record to the application. Only simulated clients can report that.
+func (h *History) Polled(k Consumer, r Record, at time.Duration) {
+	own := h.polls[k]
 	if n := len(own) - 1; n >= 0 && own[n].At == at && own[n].Has(r.In(), r.Offset-1) {
 		own[n].Last = r.Offset
 		return
 	}
 	if h.polls == nil {
-		h.polls = map[string][]recording.OffsetRange{}
+		h.polls = map[Consumer][]recording.OffsetRange{}
 	}
-	h.polls[machine] = append(own, recording.OffsetRange{At: at, In: r.In(), First: r.Offset, Last: r.Offset})
+	h.polls[k] = append(own, recording.OffsetRange{At: at, In: r.In(), First: r.Offset, Last: r.Offset})
 }
 
-// NextPoll returns the first record of its partition that Poll returned to the machine of a delivery from then on, or nil.
+// reading is a consumer with one of its partitions.
+type reading struct {
+	Consumer
+	in wiretap.Partition
+}
+
+// Sought notes a seek of the application. Only simulated clients can report that. If a client has already fetched all records, its
+// requests for a seek to the end are the same as those for measuring its lag.
+func (h *History) Sought(k Consumer, in wiretap.Partition, toEnd bool, at time.Duration) {
+	if h.atEnd == nil {
+		h.atEnd = map[reading]time.Duration{}
+	}
+	if h.atEnd[reading{k, in}] = at; !toEnd {
+		delete(h.atEnd, reading{k, in})
+	}
+}
+
+// SoughtEnd reports whether an event is the lookup for a seek to the end since a time, and its consumer still fetches there.
+func (h *History) SoughtEnd(since time.Duration, e *ClientEvent) bool {
+	at, sought := h.atEnd[reading{e.Consumer(), e.In}]
+	return e.Kind == history.ListDone && sought && since <= at && at <= e.At && h.Tap.FetchesAt(&e.Event)
+}
+
+// NextPoll returns the first record of its partition that Poll returned to the consumer of a delivery from then on, or nil.
 func (h *History) NextPoll(got *ClientEvent) *Event {
-	x := xslices.Find(h.polls[got.Machine], func(x *recording.OffsetRange) bool { return x.At >= got.At && x.In == got.In })
+	x := xslices.Find(h.polls[got.Consumer()], func(x *recording.OffsetRange) bool { return x.At >= got.At && x.In == got.In })
 	if x == nil {
 		return nil
 	}
@@ -87,7 +112,7 @@ func (h *History) NextPoll(got *ClientEvent) *Event {
 // the Java client would have left their group otherwise (max.poll.interval.ms). Other libraries stay members while their caller hangs.
 func (l *Ledger) KeepsPolling(machine string, since time.Duration) bool {
 	use := l.Tap.UseOf(machine)
-	wouldLeave := len(l.polls[machine]) > 0 || service.Librdkafka.MatchString(use.Library) || use.Library == "apache-kafka-java"
+	wouldLeave := len(l.polls[Consumer{Machine: machine}]) > 0 || service.Librdkafka.MatchString(use.Library) || use.Library == "apache-kafka-java"
 	return wouldLeave && use.Rebalance > 0 && use.Member > max(l.Now-LongIdle, since+use.Rebalance+LongIdle)
 }
 

@@ -55,6 +55,8 @@ type Sources struct {
 	ThreadExit func(machine string, printed time.Duration) time.Duration
 	// Calls returns the calls for a record.
 	Calls func(id string) []Call
+	// AllEffects returns the effects of all checks.
+	AllEffects func() []Effect
 	// Hide removes secrets from a line.
 	Hide func(string) string
 }

@@ -203,14 +203,17 @@ func (x *Loss) traceRestart(commit *ClientEvent) bool {
 func (x *Loss) traceSeek() bool {
 	r, got := x.Record, x.Got
 	ended := x.FirstEnd(got.Machine, got.At)
-	began := x.Next(got.At, func(e *ClientEvent) bool { // without a group, a new process at the old position shows only in its fetches
-		return Beyond(r, history.Positioned)(e) || e.At > ended && Beyond(r, history.ListDone)(e) && x.Tap.FetchesAt(e.Machine, e.In, e.Offset, e.At)
+	began := x.Next(got.At, func(e *ClientEvent) bool { // if the end is the old position, the tap sees only its lookup
+		return Beyond(r, history.Positioned)(e) || Beyond(r, history.ListDone)(e) && (e.At > ended && x.Tap.FetchesAt(&e.Event) || x.SoughtEnd(got.At, e))
 	})
 	if began == nil || began.At > x.Work.To || x.Restarted != nil {
 		return false
 	}
 	if looked, end := x.Lookups(began); end != nil && end.At > got.At && (looked == nil || looked.Offset <= r.Offset) {
 		x.Skip, x.Work.To = x.jump(began), min(ended, began.At)
+		if began.Kind == history.ListDone && began.At <= ended {
+			x.Skip = &Skip{Began: began, End: end, PastFetched: true}
+		}
 	}
 	return x.Skip != nil
 }

@@ -73,16 +73,14 @@ func (e *ClientEvent) Effective() time.Duration {
 	return e.At
 }
 
-// PartitionOf returns the partition of a record. If machines with effects read it, other readers are left out, except for the members
-// of their group.
+// PartitionOf returns the partition of a record. It has only the consumers whose records lead to the effects, if the run shows which
+// those are, and the members of their group.
 func (l *Ledger) PartitionOf(r Record) *Partition {
 	p := &Partition{Ledger: l, ClientEvents: l.selectEvents(func(_ history.Kind, in wiretap.Partition) bool { return in == r.In() })}
-	working, readers, votes := xslices.Keys(l.Effects, Effect.by), map[string]bool{}, map[string]int{}
-	for _, e := range p.ClientEvents {
-		if working[e.Machine] {
-			readers[e.Machine] = true
-		}
+	if l.scope != nil {
+		p.dropSecondConsumers()
 	}
+	readers, votes := p.leadingReaders(), map[string]int{}
 	for _, e := range p.ClientEvents {
 		if inGroup(e) && (len(readers) == 0 || readers[e.Machine]) {
 			if votes[e.Group]++; votes[e.Group] > votes[p.Group] {
@@ -110,6 +108,61 @@ func (l *Ledger) PartitionOf(r Record) *Partition {
 		return !readers[e.Machine]
 	})
 	return p
+}
+
+// dropSecondConsumers removes the groupless consumers of the services that also read the partition in a group. Such a consumer can
+// repeat an effect, but it can't lose a record for the group.
+func (p *Partition) dropSecondConsumers() {
+	isGroupless := func(e *ClientEvent) bool { return e.Consumer().Groupless }
+	if p.Next(0, isGroupless) == nil {
+		return
+	}
+	grouped := xslices.Keys(p.Where(inGroup), (*ClientEvent).service)
+	fetching := xslices.Keys(slices.DeleteFunc(p.EventsOf(history.Positioned), isGroupless), (*ClientEvent).service)
+	p.ClientEvents = slices.DeleteFunc(p.ClientEvents, func(e *ClientEvent) bool {
+		onlyOwns := !fetching[e.service()] && len(p.Effects) > 0 // the group distributes the partitions, and the other consumer reads them
+		return isGroupless(e) && grouped[e.service()] && !onlyOwns
+	})
+}
+
+func (e *ClientEvent) service() string { return ServiceOf(e.Machine) }
+
+// leadingReaders returns the machines that read the partition and have effects. Without any, it returns the readers from the services
+// that lead to the effects, and prefers those in a group.
+func (p *Partition) leadingReaders() map[string]bool {
+	machine, working := func(e *ClientEvent) string { return e.Machine }, xslices.Keys(p.Effects, Effect.by)
+	readers := p.Where(func(e *ClientEvent) bool { return working[e.Machine] })
+	if len(readers) == 0 {
+		leading := p.leadingServices()
+		readers = p.Where(func(e *ClientEvent) bool { return slices.Contains(leading, e.service()) })
+		if members := readers.Where(inGroup); len(members) > 0 {
+			readers = members
+		}
+	}
+	if len(readers) == 0 && len(p.Effects) == 0 && p.AllEffects != nil { // a service with other effects does other work
+		busy := services(xslices.Map(p.AllEffects(), Effect.by))
+		readers = p.Where(func(e *ClientEvent) bool {
+			return len(busy) > 0 && inGroup(e) && !slices.Contains(busy, ServiceOf(e.Machine))
+		})
+	}
+	return xslices.Keys(readers, machine)
+}
+
+// leadingServices returns the services that have effects or have tried to send one, and all services upstream of them.
+func (l *Ledger) leadingServices() []string {
+	outputs := xslices.Filter(l.Sends, func(r Record) bool { return r.Topic == l.Output })
+	leading := services(slices.Concat(xslices.Map(l.Effects, Effect.by), xslices.Map(outputs, Record.Producer)))
+	for i := 0; i < len(leading); i++ {
+		for _, reader := range xslices.Filter(l.Machines, func(m string) bool { return ServiceOf(m) == leading[i] }) {
+			isRead := func(topic string) bool { return slices.Contains(l.Tap.UseOf(reader).Reads, topic) }
+			for _, writer := range l.Machines {
+				if slices.ContainsFunc(l.Tap.UseOf(writer).Writes, isRead) {
+					leading = xslices.AppendNew(leading, ServiceOf(writer))
+				}
+			}
+		}
+	}
+	return leading
 }
 
 // Owner returns the last assignment up to a time, or nil.

@@ -258,11 +258,11 @@ func TestARecordIsConsumedWhenPollReturnsIt(t *testing.T) {
 	if e := delivery(); e.At != fetchedAt || !strings.Contains(e.Text, "fetched") {
 		t.Errorf("without polls: %+v", e)
 	}
-	s.w.Polled("app-1", Record{Topic: "in"}, fetchedAt+7)
+	s.w.Polled(ledger.Consumer{Machine: "app-1"}, Record{Topic: "in"}, fetchedAt+7)
 	if e := delivery(); e.Outcome != ledger.Discarded || s.broken(AtLeastOnce).Code != "" {
 		t.Errorf("after a poll of another record: %+v", e)
 	}
-	s.w.Polled("app-1", Record{Topic: "in", Offset: 1}, fetchedAt+7)
+	s.w.Polled(ledger.Consumer{Machine: "app-1"}, Record{Topic: "in", Offset: 1}, fetchedAt+7)
 	if e := delivery(); e.At != fetchedAt+7 || !strings.Contains(e.Text, "consumed") {
 		t.Errorf("after its poll: %+v", e)
 	}

@@ -10,6 +10,7 @@ import (
 	"trial/checks/wiretap"
 	"trial/sim/report/recording"
 	"trial/sim/service/causes"
+	"trial/sim/service/ledger"
 )
 
 func TestEachSideEffectOfOneDeliveryIsCounted(t *testing.T) {
@@ -80,7 +81,7 @@ func TestASeekPastAFetchedRecordIsNoStall(t *testing.T) {
 		s.assign("app-1", false)
 		s.fetch("app-1", 0)
 		s.fetch("app-1", 1)
-		s.w.Polled("app-1", Record{Topic: "in", Offset: polled}, s.now+time.Second)
+		s.w.Polled(ledger.Consumer{Machine: "app-1"}, Record{Topic: "in", Offset: polled}, s.now+time.Second)
 		s.write("app-1", 1)
 		if f := s.broken(AtLeastOnce); f.Code != want || strings.Contains(f.Headline, "stalled") != (want == "") {
 			t.Errorf("after a poll of offset %d:\n%s", polled, f.Text())
