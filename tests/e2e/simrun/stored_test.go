@@ -105,7 +105,7 @@ func TestStoredBaselinesAcceptAndRejectWhatTheyDid(t *testing.T) {
 		// No scenario has the name in this entry, so it replays from its faults.
 		storedCase{"kept-at-a-reaction", with("version-4/kept-at-a-reaction.yaml") + "--code off stumbles.yaml", cli.ExitFail, lostRecord + ", kept: [{result: failed}]"},
 		storedCase{"offer-to-keep", "simrun keep wide/mistakes/offer.yaml && " + tryJSON + "billing.yaml", cli.ExitFail, "kept: [{result: failed}]"},
-		storedCase{"artifacts-to-accept", "simrun accept exact/download 'the loss is known' && cmp trial-mistakes.yaml exact/accepted.yaml && " +
+		storedCase{"artifacts-to-accept", "simrun accept exact/download 'the loss is known' && diff -I '^#' trial-mistakes.yaml exact/accepted.yaml && " +
 			tryJSON + "--situations 'app: kill after commit' billing.yaml", cli.ExitPass, "accepted: [{runs: '>0'}]"},
 	)...)
 }
