@@ -29,8 +29,8 @@ type isolation struct {
 var (
 	common = []string{"clock", "internal/data/...", "internal/must", "internal/text/..."}
 	kmsg   = "github.com/twmb/franz-go/pkg/..."
-	// What every checker may know of Kafka's engine: the events that it reports, and the names of its timers and weaknesses.
-	facts = []string{"engine", "engine/timers", "engine/kafka/view", "engine/kafka/weakness", "checks/...", "internal/kafka/...", kmsg}
+	// facts is what a checker of broker internals may import: the events that the engine reports, and its timers and weaknesses.
+	facts = []string{"engine", "engine/timers", "engine/kafka/view", "engine/kafka/weakness", kmsg}
 )
 
 // isolations has the rules that the layers do not imply. The first that matches a package applies.
@@ -42,14 +42,14 @@ var isolations = []isolation{
 		may: []string{"checks/history", "checks/internal/pace", "engine", "engine/timers", "engine/kafka/weakness", "github.com/klauspost/compress/...", "github.com/pierrec/lz4/..."},
 		why: "they decode bytes themselves, so that a bug in the engine's codec shows"},
 	{of: []string{"checks/internal/model/isr", "checks/access"},
-		may: []string{"checks", "checks/internal/pace", "engine", "engine/timers", "engine/kafka/view", "engine/kafka/weakness", "internal/kafka/xkerr", kmsg},
+		may: append(facts, "checks", "checks/internal/pace", "internal/kafka/xkerr"),
 		why: "a model shares no code with the engine, and no state with other checkers"},
 	{of: []string{"checks/internal/whitebox/...", "checks/all"},
-		may: []string{"checks/...", "engine", "engine/timers", "engine/kafka/view", "engine/kafka/weakness", "internal/kafka/javahash", "internal/kafka/xkerr", kmsg},
+		may: append(facts, "checks/...", "internal/kafka/javahash", "internal/kafka/xkerr"),
 		why: "white-box checkers read facts and disks, without the engine's code or its codec"},
-	{of: []string{"checks/responses"}, may: append(facts, "engine/kafka/control/image", "engine/kafka/control/configs"),
+	{of: []string{"checks/responses"}, may: append(facts, "checks/...", "internal/kafka/...", "engine/kafka/control/image", "engine/kafka/control/configs"),
 		why: "it reads frames, the metadata and the definitions of configs, and no handler of a request"},
-	{of: []string{"checks/..."}, may: facts, why: "checkers read requests, records and facts, and no code that decides"},
+	{of: []string{"checks/..."}, may: append(facts, "internal/kafka/..."), why: "checkers read requests, records and facts, and no code that decides"},
 	{of: []string{"client/..."},
 		may: []string{"engine", "engine/timers", "engine/kafka/setup", "checks/history", "checks/znodes", "internal/kafka/...", kmsg, "github.com/xdg-go/scram"},
 		why: "clients talk to any broker, by the wire protocol"},

@@ -157,7 +157,7 @@ func (p *Partition) commitsTooLow(commit *ClientEvent) bool {
 	exact, ends := 0, map[wiretap.Partition]int64{}
 	for _, e := range p.selectEvents(func(_ history.Kind, in wiretap.Partition) bool { return in.Topic == commit.In.Topic }) {
 		switch end := ends[e.In]; {
-		case e.Kind == history.Delivered && ServiceOf(e.Machine) == ServiceOf(commit.Machine):
+		case e.Kind == history.Delivered && e.service() == commit.service():
 			ends[e.In] = max(end, e.Offset+1)
 		case e.Kind != history.CommitInvoked || e.Group != p.Group || end == 0:
 		case e.Offset >= end:

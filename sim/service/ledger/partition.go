@@ -142,7 +142,7 @@ func (p *Partition) leadingReaders() map[string]bool {
 	if len(readers) == 0 && len(p.Effects) == 0 && p.AllEffects != nil { // a service with other effects does other work
 		busy := services(xslices.Map(p.AllEffects(), Effect.by))
 		readers = p.Where(func(e *ClientEvent) bool {
-			return len(busy) > 0 && inGroup(e) && !slices.Contains(busy, ServiceOf(e.Machine))
+			return len(busy) > 0 && inGroup(e) && !slices.Contains(busy, e.service())
 		})
 	}
 	return xslices.Keys(readers, machine)
