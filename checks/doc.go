@@ -1,6 +1,6 @@
 // Package checks (internal) defines the invariants ("rules") that Trial checks in every run, and the types that all
 // checkers share. Users meet it only in results: a [Violation] names a rule by its code, such as L1. This prints the
-// catalogue, which is also in docs/reference/rules.md and README.md:
+// catalogue, which is also in docs/reference/rules.md and checks/README.md:
 //
 //	for _, r := range checks.Rules() {
 //		fmt.Println(r.Code, r.Name)

@@ -24,8 +24,8 @@
 //   - Unless group.consumer.migration.policy is bidirectional, a group with both protocols can reject members, or
 //     leave partitions unassigned (rules V7, V17 and V18).
 //   - A KIP-848 pattern subscription that is resolved while one member lacks permission matches no topic until
-//     group.consumer.regex.refresh.interval.ms has passed. A change to a pattern without a match starts no rebalance
-//     (KAFKA-21409).
+//     group.consumer.regex.refresh.interval.ms has passed. Switching to a pattern that matches no topic
+//     doesn't trigger a rebalance (KAFKA-21409).
 //
 // Generated plans avoid two more. A group with both protocols can process a record twice if its classic members use a
 // cooperative assignor (rule T8), so by default they get an eager one. A static member that restarts with the other

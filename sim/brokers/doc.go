@@ -32,8 +32,8 @@
 // note says by how much. After three minutes without the topic, the run violates SETUP. A plan file keeps its times if
 // it has actions, or a fault in its first 3 s.
 //
-// Trial restarts a broker that exits after 2 s. An exit violates EXIT before any fault, or more than a minute after the
-// last one. A panic (exit status 2 or 101, or death by signal) is allowed only within a minute of a fault that could cut
+// If a broker exits, Trial restarts it 2 s later. The run fails with EXIT if that exit comes before any fault, or more than a
+// minute after the last one. A panic (exit status 2 or 101, or death by signal) is allowed only within a minute of a fault that could cut
 // the broker off from a service. A broker that ignores its shutdown signal for 30 s is killed.
 //
 // # Services

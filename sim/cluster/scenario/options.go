@@ -22,7 +22,7 @@ type Options struct {
 	Topics []plan.Topic
 	// NoClients omits the generated clients. It is for a Stage whose caller starts its own clients.
 	NoClients bool
-	// AddFaults, unless it is nil, adds faults to the generated plan, such as those for the user's services.
+	// AddFaults is an optional hook that adds faults to the generated plan. simtest uses it to add faults for services.
 	AddFaults func(*plan.Plan)
 	// Engine, if not nil, runs the brokers. A generated plan has only what it can run.
 	Engine *plan.Engine

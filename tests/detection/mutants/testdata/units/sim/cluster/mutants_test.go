@@ -29,7 +29,7 @@ func foreignClimates(p Plan) []Plan {
 	return out
 }
 
-// fails counts the plans that violate the rule first.
+// fails runs the plans, and counts those whose first violation is of the given rule.
 func fails(t *testing.T, plans []Plan, rule string) int {
 	t.Helper()
 	n := 0
