@@ -63,6 +63,7 @@ type replica struct {
 	lossy         bool   // lost and lostEnd are set
 	revertedBy    fault  // a power failure that may have replaced its emptied log by older files
 	lostBy        fault  // the fault that removed the record at lost
+	onNewDisk     bool   // its disk was replaced, and the broker hasn't opened the log since
 	wiped         bool   // it lost synced records, too: the disk was emptied or damaged
 	damage        damage // noDamage if there is none
 	corruptedBy   fault  // the latest fault that damaged its files

@@ -23,6 +23,7 @@ func (c *Checker) onWipe(n int, e *checks.FaultEvent) {
 			r.wiped = r.wiped || r.lossy
 			if r.seen && c.disk != nil && len(c.segments(n, p)) == 0 {
 				r.pending = 0 // the log start offset may be lost even if the log had no segment
+				r.onNewDisk = true
 			}
 		}
 	}

@@ -178,3 +178,20 @@ func TestCorruptionDoesNotLetALeaderResumeItsEpoch(t *testing.T) {
 		t.Errorf("%v", v)
 	}
 }
+
+// A broker can stop cleanly before it has created a log on its new disk. After a power failure, a clean start is still a violation.
+func TestACleanStartMayLackRecordsOnlyOnANewDisk(t *testing.T) {
+	for _, kind := range []checks.FaultKind{checks.Wipe, checks.PowerFail} {
+		w := newWorld(checks.Config{})
+		w.ReadFrom(bytestest.Disk{})
+		w.OnFault(&checks.FaultEvent{At: w.at, Kind: kind, Node: 3, Lost: []checks.FileLoss{
+			{Path: bytestest.Path("t-0"), Gone: true, Before: bytestest.Batch(0, 0, []byte("x"))},
+		}})
+		w.inc[3]++
+		w.OnRestart(w.at, 3)
+		w.fact(3, view.LogOpened{TP: tp, Clean: true})
+		if v := w.Findings().Violations(); (len(v) == 0) != (kind == checks.Wipe) || len(v) > 0 && v[0].Rule != "W18" {
+			t.Errorf("%v: %v", kind, v)
+		}
+	}
+}

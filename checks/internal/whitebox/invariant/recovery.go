@@ -288,7 +288,7 @@ func (c *Checker) compareRecovered(n int, l *logModel, r *replica, start int64, 
 		c.r.w18.Fail(-1, c.now, l.where(o), "n%d recovered %s "+format, args...)
 	}
 	pending := r.pending
-	if clean && pending != never {
+	if clean && pending != never && !r.onNewDisk { // a broker can stop cleanly on a new disk before it has created the log there
 		fail(pending, "as after a clean shutdown, but a power failure had removed the records from offset %d on", pending)
 		return
 	}
