@@ -3,6 +3,7 @@ package faults
 import (
 	cmp2 "cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -31,8 +32,8 @@ func TestGeneratedSchedulesRoundTrip(t *testing.T) {
 		if err != nil {
 			t.Fatalf("seed %d: %v\n%s", seed, err, want)
 		}
-		if d := cmp.Diff(want, got); d != "" {
-			t.Fatalf("seed %d: a schedule does not read back as it was printed (-want +got):\n%s", seed, d)
+		if !reflect.DeepEqual(want, got) {
+			t.Fatalf("seed %d: a schedule does not read back as it was printed (-want +got):\n%s", seed, cmp.Diff(want, got))
 		}
 		if err := Check(got, sc.Brokers, sc.Clients); err != nil {
 			t.Fatal(err)

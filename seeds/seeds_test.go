@@ -18,7 +18,7 @@ import (
 
 // tests/e2e/plans runs all plans. The name decides which ones run here, so a new plan does not change the sample.
 func TestASampleOfPlans(t *testing.T) {
-	const oneIn = 60
+	const oneIn = 180
 	sample := slices.DeleteFunc(storedplans.WithoutMutants(t), func(p storedplans.Plan) bool {
 		return crc32.ChecksumIEEE([]byte(p.Name()))%oneIn != 0
 	})

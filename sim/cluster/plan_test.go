@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"reflect"
@@ -10,6 +10,7 @@ import (
 
 	"trial/client/workload"
 	"trial/faults"
+	"trial/sim/cluster"
 	"trial/sim/cluster/scenario"
 	"trial/sim/testkit/sweep"
 )
@@ -18,12 +19,12 @@ func TestPlansPrintAndParseBack(t *testing.T) {
 	t.Parallel()
 	for _, seed := range sweep.Seeds(t, 0, 6) {
 		for _, sc := range scenario.Scenarios {
-			o := Options{Scenario: sc.Name, Mode: [...]Mode{Budget, Unbounded}[seed%2]}
-			want, err := Draw(seed, o)
+			o := cluster.Options{Scenario: sc.Name, Mode: [...]cluster.Mode{cluster.Budget, cluster.Unbounded}[seed%2]}
+			want, err := cluster.Draw(seed, o)
 			if err != nil {
 				t.Fatalf("seed %d, scenario %s: %v", seed, sc.Name, err)
 			}
-			got, err := ParsePlan(want.String())
+			got, err := cluster.ParsePlan(want.String())
 			if err != nil {
 				t.Fatalf("seed %d, scenario %s: %v\n%s", seed, sc.Name, err, want)
 			}
@@ -35,10 +36,10 @@ func TestPlansPrintAndParseBack(t *testing.T) {
 }
 
 func TestParsePlanSaysWhatIsWrongAndWhere(t *testing.T) {
-	var p Plan
+	var p cluster.Plan
 	for seed := uint64(1); p.Brokers != 3; seed++ {
 		var err error
-		if p, err = Draw(seed, Options{}); err != nil {
+		if p, err = cluster.Draw(seed, cluster.Options{}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -63,23 +64,23 @@ func TestParsePlanSaysWhatIsWrongAndWhere(t *testing.T) {
 		if text == good {
 			t.Fatalf("the plan has no %q:\n%s", c.old, good)
 		}
-		if _, err := ParsePlan(text); err == nil || !strings.Contains(err.Error(), c.want) {
+		if _, err := cluster.ParsePlan(text); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%q for %q: error %v, want one that says %q", c.new, c.old, err, c.want)
 		}
 	}
 	text := good + "  1s kill n7 for 1s\n"
-	if _, err := ParsePlan(text); err == nil || !strings.Contains(err.Error(), "n7") {
+	if _, err := cluster.ParsePlan(text); err == nil || !strings.Contains(err.Error(), "n7") {
 		t.Errorf("a fault on a node that is not there: error %v", err)
 	}
 	text = good + "  1s kil n1 for 1s\n"
 	line := strings.Count(text, "\n")
-	if _, err := ParsePlan(text); err == nil || !strings.Contains(err.Error(), "line "+strconv.Itoa(line)) {
+	if _, err := cluster.ParsePlan(text); err == nil || !strings.Contains(err.Error(), "line "+strconv.Itoa(line)) {
 		t.Errorf("error %v does not name line %d", err, line)
 	}
 }
 
 func TestOverridesReachThePlan(t *testing.T) {
-	p, err := Draw(5, Options{Acks: "1", Set: []Setting{{Key: "min.insync.replicas", Value: "1"}, {Key: "broker.session.timeout.ms", Value: "7777"}}, Brokers: 5})
+	p, err := cluster.Draw(5, cluster.Options{Acks: "1", Set: []cluster.Setting{{Key: "min.insync.replicas", Value: "1"}, {Key: "broker.session.timeout.ms", Value: "7777"}}, Brokers: 5})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,8 +95,8 @@ func TestOverridesReachThePlan(t *testing.T) {
 	if got := p.Setting("broker.session.timeout.ms"); got != "7777" {
 		t.Errorf("broker.session.timeout.ms = %q, want 7777", got)
 	}
-	for _, o := range []Options{{Acks: "2"}, {Scenario: "none"}, {Brokers: 99}, {Mutant: "REP-99"}, {Set: []Setting{{Key: "no.such.config", Value: "1"}}}} {
-		if _, err := Draw(1, o); err == nil {
+	for _, o := range []cluster.Options{{Acks: "2"}, {Scenario: "none"}, {Brokers: 99}, {Mutant: "REP-99"}, {Set: []cluster.Setting{{Key: "no.such.config", Value: "1"}}}} {
+		if _, err := cluster.Draw(1, o); err == nil {
 			t.Errorf("options %+v are accepted", o)
 		}
 	}
@@ -103,7 +104,7 @@ func TestOverridesReachThePlan(t *testing.T) {
 
 func TestSchedulesOfSmallClustersNameOnlyTheirNodes(t *testing.T) {
 	for _, seed := range sweep.Seeds(t, 0, 6) {
-		p, err := Draw(seed, Options{Brokers: 1 + int32(seed%3), Mode: Unbounded})
+		p, err := cluster.Draw(seed, cluster.Options{Brokers: 1 + int32(seed%3), Mode: cluster.Unbounded})
 		if err != nil {
 			t.Fatal(err)
 		}

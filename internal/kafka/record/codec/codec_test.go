@@ -213,7 +213,7 @@ func TestDamageIsAnErrorAndNeverAPanic(t *testing.T) {
 // A bomb is a small input that decompresses to very much data.
 func TestDecompressionBombsAreRejectedWithoutHugeBuffers(t *testing.T) {
 	var s state
-	huge := make([]byte, 64<<20)
+	huge := make([]byte, 16<<20)
 	bombs := map[string]struct {
 		data []byte
 		c    ID

@@ -1,8 +1,9 @@
-package cluster
+package cluster_test
 
 import (
 	"testing"
 
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/testkit/sweep"
 )
@@ -11,13 +12,13 @@ import (
 func TestFleetsChange(t *testing.T) {
 	t.Parallel()
 	left, dead := 0, 0
-	for _, mode := range []Mode{Budget, Unbounded} {
+	for _, mode := range []cluster.Mode{cluster.Budget, cluster.Unbounded} {
 		for _, seed := range sweep.Seeds(t, 1, 3) {
-			p, err := Draw(seed, Options{Scenario: plan.Fleet, Mode: mode})
+			p, err := cluster.Draw(seed, cluster.Options{Scenario: plan.Fleet, Mode: mode})
 			if err != nil {
 				t.Fatal(err)
 			}
-			if again, err := ParsePlan(p.String()); err != nil || again.String() != p.String() {
+			if again, err := cluster.ParsePlan(p.String()); err != nil || again.String() != p.String() {
 				t.Fatalf("seed %s does not read back: %v", plan.SeedString(seed), err)
 			}
 			for _, f := range p.Faults {
@@ -25,7 +26,7 @@ func TestFleetsChange(t *testing.T) {
 					dead++
 				}
 			}
-			r := Run(p, RunOptions{})
+			r := cluster.Run(p, cluster.RunOptions{})
 			if r.Failed() {
 				t.Errorf("%s seed %s: %s", mode, plan.SeedString(seed), r.Sentence())
 			}

@@ -1,8 +1,9 @@
-package cluster
+package cluster_test
 
 import (
 	"testing"
 
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/testkit/sweep"
 )
@@ -13,12 +14,12 @@ func TestThrottlesAreFeltAndLifted(t *testing.T) {
 	t.Parallel()
 	felt := map[string]int{}
 	for _, seed := range sweep.Seeds(t, 1, 4) {
-		p, err := Draw(seed, Options{Scenario: "reassignment"})
+		p, err := cluster.Draw(seed, cluster.Options{Scenario: "reassignment"})
 		if err != nil {
 			t.Fatal(err)
 		}
 		operatorOf(&p).Throttle = 1000
-		r := Run(p, RunOptions{})
+		r := cluster.Run(p, cluster.RunOptions{})
 		if r.Failed() {
 			t.Errorf("seed %s: %s", plan.SeedString(seed), r.Sentence())
 		}
@@ -33,7 +34,7 @@ func TestThrottlesAreFeltAndLifted(t *testing.T) {
 	}
 	with := 0
 	for seed := range uint64(100) {
-		p, err := Draw(seed, Options{Scenario: "reassignment"})
+		p, err := cluster.Draw(seed, cluster.Options{Scenario: "reassignment"})
 		if err != nil {
 			t.Fatal(err)
 		}

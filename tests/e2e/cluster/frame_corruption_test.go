@@ -1,9 +1,10 @@
-package cluster
+package cluster_test
 
 import (
 	"testing"
 
 	"trial/faults"
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/testkit/sweep"
 )
@@ -13,7 +14,7 @@ func TestFlippedRecordsAreRefused(t *testing.T) {
 	t.Parallel()
 	var corrupt, struck int64
 	for _, seed := range sweep.Seeds(t, 1, 2) {
-		p, err := Draw(seed, Options{Scenario: "calm"})
+		p, err := cluster.Draw(seed, cluster.Options{Scenario: "calm"})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -21,7 +22,7 @@ func TestFlippedRecordsAreRefused(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := Run(p, RunOptions{})
+		r := cluster.Run(p, cluster.RunOptions{})
 		if r.Failed() {
 			t.Errorf("seed %s: %s", plan.SeedString(seed), r.Sentence())
 		}

@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"slices"
@@ -8,13 +8,14 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/ondemand"
 	"trial/faults"
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
 // Requests of clients, brokers and controllers get retriable errors, and all guarantees hold.
 func TestRefusedRequestsAreRetried(t *testing.T) {
 	t.Parallel()
-	p, err := Draw(1, Options{Scenario: "elections", For: 10 * clock.Second})
+	p, err := cluster.Draw(1, cluster.Options{Scenario: "elections", For: 10 * clock.Second})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,7 +27,7 @@ func TestRefusedRequestsAreRetried(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := Run(p, RunOptions{})
+	r := cluster.Run(p, cluster.RunOptions{})
 	if r.Failed() {
 		t.Error(r.Sentence())
 	}

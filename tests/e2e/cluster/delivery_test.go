@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"trial/clock"
+	"trial/sim/cluster"
 	"trial/sim/cluster/scenario"
 	"trial/sim/testkit/sweep"
 )
@@ -34,13 +35,13 @@ func TestWhatDeliveryIsWorth(t *testing.T) {
 				p.Clients[i].UntilMs = min(p.Clients[i].UntilMs, int(p.For.Ms()))
 			}
 		}
-		r := Run(p, RunOptions{})
+		r := cluster.Run(p, cluster.RunOptions{})
 		// Records are lost only if the kill comes between a commit and the end of their processing.
 		for seed := uint64(2); seed <= 20 && c.Key == "at-most-once/consumer-killed" && !r.Failed() && r.Handled.Lost+r.Handled.Twice == 0; seed++ {
 			if p, err = c.Draw(seed); err != nil {
 				t.Fatalf("%s: %v", c.Key, err)
 			}
-			r = Run(p, RunOptions{})
+			r = cluster.Run(p, cluster.RunOptions{})
 		}
 		if r.Failed() || r.Handled.Records < 400 {
 			t.Errorf("%s: %s; %v", c.Key, r.Sentence(), r.Handled)

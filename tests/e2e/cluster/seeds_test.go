@@ -1,9 +1,10 @@
-package cluster
+package cluster_test
 
 import (
 	"slices"
 	"testing"
 
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/testkit/sweep"
 )
@@ -16,21 +17,21 @@ func TestCorrectEnginePasses(t *testing.T) {
 	evaluated := map[string]int64{}
 	var names []string
 	var runs, acked, elections, isr int
-	for _, mode := range []Mode{Budget, Unbounded} {
+	for _, mode := range []cluster.Mode{cluster.Budget, cluster.Unbounded} {
 		t.Run(string(mode), func(t *testing.T) {
 			for i, seed := range sweep.Seeds(t, 1, few) {
-				o := Options{Mode: mode}
-				p, err := Draw(seed, o)
+				o := cluster.Options{Mode: mode}
+				p, err := cluster.Draw(seed, o)
 				if err != nil {
 					t.Fatal(err)
 				}
-				run := Run
+				run := cluster.Run
 				if i < 2 || i >= few || !sweep.Fixed() { // wide and random sweeps have time for second runs
-					run = Verify
+					run = cluster.Verify
 				}
-				r := run(p, RunOptions{})
+				r := run(p, cluster.RunOptions{})
 				if r.Failed() {
-					t.Errorf("seed %s: %s\nreplay: %s", plan.SeedString(seed), r.Sentence(), ReplayLine("replay", seed, o))
+					t.Errorf("seed %s: %s\nreplay: %s", plan.SeedString(seed), r.Sentence(), cluster.ReplayLine("replay", seed, o))
 				}
 				runs++
 				acked += min(1, int(r.Acked/200))
@@ -50,11 +51,11 @@ func TestCorrectEnginePasses(t *testing.T) {
 	}
 	unused := func(rule string) bool { return evaluated[rule] == 0 && rule != "G12" } // sim/bubble runs streams groups
 	for seed := uint64(1); seed <= 40 && slices.ContainsFunc(names, unused); seed++ { // mixed has no groups or transactions
-		p, err := Draw(seed, Options{Scenario: "groups"})
+		p, err := cluster.Draw(seed, cluster.Options{Scenario: "groups"})
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, e := range Run(p, RunOptions{}).Evaluations {
+		for _, e := range cluster.Run(p, cluster.RunOptions{}).Evaluations {
 			evaluated[e.Rule] += e.Evaluated
 		}
 	}
@@ -72,11 +73,11 @@ func TestCorrectEnginePasses(t *testing.T) {
 func TestCalmRunsAreExact(t *testing.T) {
 	t.Parallel()
 	for _, seed := range sweep.Seeds(t, 1, 2) {
-		p, err := Draw(seed, Options{Scenario: "calm", For: 10_000_000_000, Acks: "all"})
+		p, err := cluster.Draw(seed, cluster.Options{Scenario: "calm", For: 10_000_000_000, Acks: "all"})
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := Run(p, RunOptions{})
+		r := cluster.Run(p, cluster.RunOptions{})
 		// With other seeds, a producer without idempotence may retry a record even without faults.
 		if r.Failed() || r.Lost != 0 || sweep.Fixed() && r.Duplicated != 0 || r.Faults != 0 {
 			t.Errorf("seed %s: %s; %d lost, %d duplicated, %d faults", plan.SeedString(seed), r.Sentence(), r.Lost, r.Duplicated, r.Faults)
@@ -90,24 +91,24 @@ func TestCalmRunsAreExact(t *testing.T) {
 // A trace does not change the run, and the text of a plan is complete.
 func TestHashDependsOnThePlanAlone(t *testing.T) {
 	t.Parallel()
-	p, err := Draw(7, Options{For: 3_000_000_000})
+	p, err := cluster.Draw(7, cluster.Options{For: 3_000_000_000})
 	if err != nil {
 		t.Fatal(err)
 	}
-	plain := Run(p, RunOptions{})
+	plain := cluster.Run(p, cluster.RunOptions{})
 	var lines counter
-	traced := Run(p, RunOptions{Trace: &lines})
-	again, err := ParsePlan(p.String())
+	traced := cluster.Run(p, cluster.RunOptions{Trace: &lines})
+	again, err := cluster.ParsePlan(p.String())
 	if err != nil {
 		t.Fatal(err)
 	}
-	parsed := Run(again, RunOptions{})
+	parsed := cluster.Run(again, cluster.RunOptions{})
 	if plain.Hash != traced.Hash || plain.Hash != parsed.Hash || lines == 0 {
 		t.Errorf("hashes: plain %#x, traced %#x (%d bytes of trace), from its text %#x", plain.Hash, traced.Hash, lines, parsed.Hash)
 	}
 	q := p.Clone()
 	q.Seed++
-	if other := Run(q, RunOptions{}); other.Hash == plain.Hash {
+	if other := cluster.Run(q, cluster.RunOptions{}); other.Hash == plain.Hash {
 		t.Error("two seeds have one hash")
 	}
 }
@@ -117,7 +118,7 @@ type counter int
 func (c *counter) Write(b []byte) (int, error) { *c += counter(len(b)); return len(b), nil }
 
 func BenchmarkLight(b *testing.B) {
-	p, err := Draw(1, Options{Scenario: "light", For: 60_000_000_000})
+	p, err := cluster.Draw(1, cluster.Options{Scenario: "light", For: 60_000_000_000})
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -125,7 +126,7 @@ func BenchmarkLight(b *testing.B) {
 }
 
 func BenchmarkMixed(b *testing.B) {
-	p, err := Draw(1, Options{})
+	p, err := cluster.Draw(1, cluster.Options{})
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -133,11 +134,11 @@ func BenchmarkMixed(b *testing.B) {
 }
 
 // benchmark reports virtual seconds per second, and the time for one seed.
-func benchmark(b *testing.B, p Plan) {
+func benchmark(b *testing.B, p cluster.Plan) {
 	b.ReportAllocs()
 	var virtual, events int64
 	for b.Loop() {
-		r := Run(p, RunOptions{})
+		r := cluster.Run(p, cluster.RunOptions{})
 		if r.Failed() {
 			b.Fatal(r.Sentence())
 		}

@@ -1,8 +1,9 @@
-package cluster
+package cluster_test
 
 import (
 	"testing"
 
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
@@ -12,7 +13,7 @@ func TestConsumersReadNearTheirRack(t *testing.T) {
 	var runs int
 	var sent, read, lost, refused int64
 	for seed := uint64(1); runs < 3; seed++ {
-		p, err := Draw(seed, Options{})
+		p, err := cluster.Draw(seed, cluster.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -21,7 +22,7 @@ func TestConsumersReadNearTheirRack(t *testing.T) {
 		}
 		runs++
 		p.Set("max.incremental.fetch.session.cache.slots", "3")
-		r := Run(p, RunOptions{})
+		r := cluster.Run(p, cluster.RunOptions{})
 		if r.Failed() {
 			t.Errorf("seed %s: %s", plan.SeedString(seed), r.Sentence())
 		}

@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"encoding/binary"
@@ -10,12 +10,13 @@ import (
 	"trial/clock"
 	"trial/engine/kafka"
 	"trial/sim"
+	"trial/sim/cluster"
 )
 
 // A requester sends every API, and the rules of responses check the answers.
 func TestRandomRequestsOfEveryAPI(t *testing.T) {
 	t.Parallel()
-	p, err := Draw(1, Options{Scenario: "light", For: 25 * clock.Second})
+	p, err := cluster.Draw(1, cluster.Options{Scenario: "light", For: 25 * clock.Second})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -23,13 +24,13 @@ func TestRandomRequestsOfEveryAPI(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.Faults, p.Clients = nil, append(p.Clients, Client{Name: "c9", Config: c})
+	p.Faults, p.Clients = nil, append(p.Clients, cluster.Client{Name: "c9", Config: c})
 	for _, name := range []string{"offsets.topic.num.partitions", "transaction.state.log.num.partitions", "share.coordinator.state.topic.num.partitions",
 		"group.initial.rebalance.delay.ms"} {
 		p.Set(name, "1")
 	}
 	sent := map[int16]bool{}
-	r := Run(p, RunOptions{OnFrame: func(f sim.Frame) {
+	r := cluster.Run(p, cluster.RunOptions{OnFrame: func(f sim.Frame) {
 		if !f.Response && int32(f.From) > p.Brokers {
 			sent[int16(binary.BigEndian.Uint16(f.Data))] = true
 		}

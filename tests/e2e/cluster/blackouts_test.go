@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"strconv"
@@ -6,13 +6,14 @@ import (
 
 	"trial/client/workload"
 	"trial/clock"
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/testkit/sweep"
 )
 
 // syncsFirst reports whether all in-sync replicas sync a record before the producer gets its
 // acknowledgement.
-func syncsFirst(p *Plan) bool {
+func syncsFirst(p *cluster.Plan) bool {
 	for i := range p.Clients {
 		if c := &p.Clients[i]; c.Role == workload.Producer && c.Acks != -1 {
 			return false
@@ -30,12 +31,12 @@ func TestPowerFailures(t *testing.T) {
 	const each = 10 // average number of power failures in a run, at least
 	var runs, blackouts, synced, syncedAcked, otherAcked, otherLost, recovered int64
 	for _, seed := range sweep.Seeds(t, 1, 2) {
-		o := Options{Scenario: "blackouts", Mode: Unbounded, For: 15 * clock.Second}
-		p, err := Draw(seed, o)
+		o := cluster.Options{Scenario: "blackouts", Mode: cluster.Unbounded, For: 15 * clock.Second}
+		p, err := cluster.Draw(seed, o)
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := Run(p, RunOptions{})
+		r := cluster.Run(p, cluster.RunOptions{})
 		runs++
 		blackouts += r.Blackouts
 		for _, e := range r.Evaluations {
@@ -53,7 +54,7 @@ func TestPowerFailures(t *testing.T) {
 		}
 		if r.Failed() || first && r.Lost > 0 {
 			t.Errorf("seed %s, synced before acknowledged: %v; %s, %d acknowledged records lost %v\nreplay: %s",
-				plan.SeedString(seed), first, r.Sentence(), r.Lost, r.Losses, ReplayLine("replay", seed, o))
+				plan.SeedString(seed), first, r.Sentence(), r.Lost, r.Losses, cluster.ReplayLine("replay", seed, o))
 		}
 	}
 	t.Logf("%d power failures in %d runs, %d recoveries compared; %d records were synced before they were acknowledged, in %d runs, and none is missing; of %d others the configuration allowed %d to be lost",

@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"fmt"
@@ -8,15 +8,16 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/testkit/sweep"
 )
 
 // podPlan changes a generated plan: nodes have separate or combined roles, racks, and several
 // volumes, some of them ephemeral. It adds faults of pods.
-func podPlan(t *testing.T, seed uint64, mode Mode) Plan {
+func podPlan(t *testing.T, seed uint64, mode cluster.Mode) cluster.Plan {
 	t.Helper()
-	p, err := Draw(seed, Options{Mode: mode, Brokers: 6})
+	p, err := cluster.Draw(seed, cluster.Options{Mode: mode, Brokers: 6})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -24,11 +25,11 @@ func podPlan(t *testing.T, seed uint64, mode Mode) Plan {
 	apart := s.Chance(1, 2)
 	p.Nodes = nil // remove the generated racks
 	for id := int32(1); id <= p.Brokers; id++ {
-		n := Node{ID: id, Volumes: int32(s.Between(1, 2)), Rack: string(rune('a' + id%3))}
+		n := cluster.Node{ID: id, Volumes: int32(s.Between(1, 2)), Rack: string(rune('a' + id%3))}
 		if apart {
-			n.Roles = BrokerOnly
+			n.Roles = cluster.BrokerOnly
 			if id <= 3 {
-				n.Roles = ControllerOnly
+				n.Roles = cluster.ControllerOnly
 			}
 		}
 		for range n.Volumes {
@@ -55,18 +56,18 @@ func podPlan(t *testing.T, seed uint64, mode Mode) Plan {
 func TestPodsComeAndGoWithoutFalseAlarms(t *testing.T) {
 	t.Parallel()
 	emptied, forgot := 0, 0
-	for _, mode := range []Mode{Budget, Unbounded} {
+	for _, mode := range []cluster.Mode{cluster.Budget, cluster.Unbounded} {
 		for _, seed := range sweep.Seeds(t, 3, 1) {
 			p := podPlan(t, seed, mode)
-			again, err := ParsePlan(p.String())
+			again, err := cluster.ParsePlan(p.String())
 			if err != nil {
 				t.Fatalf("seed %s: the plan does not read back: %v\n%s", plan.SeedString(seed), err, p)
 			}
-			r := Verify(again, RunOptions{})
+			r := cluster.Verify(again, cluster.RunOptions{})
 			if r.Failed() {
 				t.Errorf("%s seed %s: %s\n%s", mode, plan.SeedString(seed), r.Sentence(), p)
 			}
-			if mode == Budget && r.Lost > 0 && r.Acked == r.Lost {
+			if mode == cluster.Budget && r.Lost > 0 && r.Acked == r.Lost {
 				t.Errorf("seed %s: everything was lost within the budget", plan.SeedString(seed))
 			}
 			emptied += len(r.Emptied)
@@ -82,10 +83,10 @@ func TestPodsComeAndGoWithoutFalseAlarms(t *testing.T) {
 }
 
 func TestNodesOfAPlan(t *testing.T) {
-	p := podPlan(t, 1, Budget)
-	p.Nodes = []Node{
-		{ID: 1, Roles: ControllerOnly}, {ID: 2, Roles: BothRoles, Zone: "x", Storage: []string{plan.Ephemeral}},
-		{ID: 3, Roles: BrokerOnly, Rack: "a", Volumes: 2, Storage: []string{plan.Persistent, plan.Ephemeral}},
+	p := podPlan(t, 1, cluster.Budget)
+	p.Nodes = []cluster.Node{
+		{ID: 1, Roles: cluster.ControllerOnly}, {ID: 2, Roles: cluster.BothRoles, Zone: "x", Storage: []string{plan.Ephemeral}},
+		{ID: 3, Roles: cluster.BrokerOnly, Rack: "a", Volumes: 2, Storage: []string{plan.Persistent, plan.Ephemeral}},
 	}
 	p.Faults = nil
 	if err := p.Validate(); err != nil {
@@ -100,7 +101,7 @@ func TestNodesOfAPlan(t *testing.T) {
 			t.Errorf("the plan lacks %q:\n%s", line, text)
 		}
 	}
-	again, err := ParsePlan(text)
+	again, err := cluster.ParsePlan(text)
 	if err != nil || again.String() != text {
 		t.Errorf("it does not read back: %v\n%s", err, again)
 	}
@@ -122,7 +123,7 @@ func TestNodesOfAPlan(t *testing.T) {
 		rest := text[strings.Index(text, "topic "):]
 		rest, _, _ = strings.Cut(rest, "faults")
 		// unordered: each line is a case of its own
-		if _, err := ParsePlan(bad + rest + line + "\n"); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := cluster.ParsePlan(bad + rest + line + "\n"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", line, err, want)
 		}
 	}

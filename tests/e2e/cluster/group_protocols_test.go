@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"strings"
@@ -6,6 +6,7 @@ import (
 
 	"trial/client"
 	"trial/client/workload"
+	"trial/sim/cluster"
 )
 
 // Plans have groups with the classic protocol, with the new one, and with both. Their text reads back.
@@ -13,7 +14,7 @@ func TestPlansNameTheProtocolOfGroups(t *testing.T) {
 	kinds := map[string]int{}
 	for seed := range uint64(100) {
 		for _, sc := range []string{"transactions", "pipelines"} {
-			p, err := Draw(seed, Options{Scenario: sc})
+			p, err := cluster.Draw(seed, cluster.Options{Scenario: sc})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -34,7 +35,7 @@ func TestPlansNameTheProtocolOfGroups(t *testing.T) {
 				}
 			}
 			text := p.String()
-			again, err := ParsePlan(text)
+			again, err := cluster.ParsePlan(text)
 			if err != nil || again.String() != text {
 				t.Fatalf("it reads back as another one (%v):\n%s", err, text)
 			}
@@ -46,13 +47,13 @@ func TestPlansNameTheProtocolOfGroups(t *testing.T) {
 }
 
 func TestOnlyWorkersHaveAProtocol(t *testing.T) {
-	p, _ := Draw(1, Options{Scenario: "transactions"})
+	p, _ := cluster.Draw(1, cluster.Options{Scenario: "transactions"})
 	for line, want := range map[string]string{
 		"client   c1 producer protocol=consumer": "only clients with the role worker are in groups",
 		"client   c1 producer protocol=newest":   "protocol=newest: must be classic or consumer",
 	} {
 		text := strings.Replace(p.String(), "client   c1 producer", line, 1)
-		if _, err := ParsePlan(text); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := cluster.ParsePlan(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: error %v, want %q", line, err, want)
 		}
 	}

@@ -1,9 +1,10 @@
-package cluster
+package cluster_test
 
 import (
 	"testing"
 
 	"trial/faults"
+	"trial/sim/cluster"
 )
 
 // n1 and n3 are running again, but their old sessions have not expired. The metadata still describe
@@ -11,7 +12,7 @@ import (
 // lost data now, no replica with all records could be elected.
 func TestBudgetCountsOnlyThoseThatServe(t *testing.T) {
 	for _, elr := range []bool{false, true} {
-		p, err := Draw(1, Options{Mode: Budget, Set: []Setting{{Key: "broker.session.timeout.ms", Value: "9000"}}})
+		p, err := cluster.Draw(1, cluster.Options{Mode: cluster.Budget, Set: []cluster.Setting{{Key: "broker.session.timeout.ms", Value: "9000"}}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -20,7 +21,7 @@ func TestBudgetCountsOnlyThoseThatServe(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r := Run(p, RunOptions{}); r.Failed() || r.Faults != 2 || r.Skipped != 1 {
+		if r := cluster.Run(p, cluster.RunOptions{}); r.Failed() || r.Faults != 2 || r.Skipped != 1 {
 			t.Errorf("elr %v: %s; %d faults struck and %d were skipped, want 2 and the power failure", elr, r.Sentence(), r.Faults, r.Skipped)
 		}
 	}
@@ -31,7 +32,7 @@ func TestPowerMayFailDuringADelayOnlyOnASafeConfiguration(t *testing.T) {
 		elr, minISR, earlier string
 		skipped              int64
 	}{{"true", "2", "", 0}, {"true", "1", "", 1}, {"false", "2", "", 1}, {"true", "2", "3.5s kill n3 for 0.1s\n", 1}} {
-		p, err := ParsePlan("plan 1\nseed 1\nmode budget\nfor 10s\nbrokers 3\nelr " + c.elr + `
+		p, err := cluster.ParsePlan("plan 1\nseed 1\nmode budget\nfor 10s\nbrokers 3\nelr " + c.elr + `
 net latency=1ms bytes.per.ms=100000 tcp.timeout=10s
 disk sync=1ms bytes.per.ms=500000
 set broker.session.timeout.ms=2000
@@ -44,7 +45,7 @@ faults
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r := Run(p, RunOptions{}); r.Failed() || r.Skipped != c.skipped {
+		if r := cluster.Run(p, cluster.RunOptions{}); r.Failed() || r.Skipped != c.skipped {
 			t.Errorf("%+v: %s; %d faults were skipped", c, r.Sentence(), r.Skipped)
 		}
 	}

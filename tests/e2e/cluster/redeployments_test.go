@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"slices"
@@ -10,6 +10,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/shrink"
 )
@@ -30,8 +31,8 @@ faults
   8s kill c2 for 100ms
 `
 
-func withThen(then string) (Plan, error) {
-	return ParsePlan(strings.Replace(twoMembers, "THEN", then, 1))
+func withThen(then string) (cluster.Plan, error) {
+	return cluster.ParsePlan(strings.Replace(twoMembers, "THEN", then, 1))
 }
 
 func TestRestartsAlternateBetweenTheVersionsOfAClient(t *testing.T) {
@@ -39,11 +40,11 @@ func TestRestartsAlternateBetweenTheVersionsOfAClient(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again, err := ParsePlan(p.String()); err != nil || again.Clients[1] != p.Clients[1] {
+	if again, err := cluster.ParsePlan(p.String()); err != nil || again.Clients[1] != p.Clients[1] {
 		t.Errorf("it reads back as %v (%v)", again.Clients, err)
 	}
 	var protocols []client.Protocol
-	res := Run(p, RunOptions{OnFact: func(_ clock.Instant, _ engine.NodeID, _ engine.Incarnation, f engine.Fact) {
+	res := cluster.Run(p, cluster.RunOptions{OnFact: func(_ clock.Instant, _ engine.NodeID, _ engine.Incarnation, f engine.Fact) {
 		if member, ok := f.(view.GroupMemberConfirmed); ok && member.Assigns {
 			protocols = append(protocols, client.ConsumerProtocol)
 		} else if ok {
@@ -62,7 +63,7 @@ func TestOnlySomeSettingsChangeAtARestart(t *testing.T) {
 			t.Errorf("%q was accepted", then)
 		}
 	}
-	if _, err := ParsePlan(strings.NewReplacer("THEN", "", "rate=2", "rate=2 then release=21").Replace(twoMembers)); err == nil {
+	if _, err := cluster.ParsePlan(strings.NewReplacer("THEN", "", "rate=2", "rate=2 then release=21").Replace(twoMembers)); err == nil {
 		t.Error("a producer may change its settings")
 	}
 }
@@ -70,10 +71,10 @@ func TestOnlySomeSettingsChangeAtARestart(t *testing.T) {
 func TestShrinkingRemovesTheSettingsOfARestart(t *testing.T) {
 	p, _ := withThen("then max.poll.ms=6000 protocol=consumer")
 	p.Clients[0].Then = "static=1"
-	needed := func(r *Result) bool {
+	needed := func(r *cluster.Result) bool {
 		return len(r.Plan.Clients) == 3 && strings.Contains(r.Plan.Clients[1].Then, "protocol")
 	}
-	small, _, _ := shrink.Plan(p, shrink.Options{Budget: 100, KeepTimes: true, Showing: needed, Run: func(p Plan) Result { return Result{Plan: p, Verdict: Pass} }})
+	small, _, _ := shrink.Plan(p, shrink.Options{Budget: 100, KeepTimes: true, Showing: needed, Run: func(p cluster.Plan) cluster.Result { return cluster.Result{Plan: p, Verdict: cluster.Pass} }})
 	if got := []string{small.Clients[0].Then, small.Clients[1].Then}; !slices.Equal(got, []string{"", "protocol=consumer"}) {
 		t.Errorf("the shrunk plan has %q", got)
 	}
@@ -87,7 +88,7 @@ func TestGeneratedMembersChangeTheirProtocolInBothDirections(t *testing.T) {
 	for _, scenario := range []string{plan.Core, plan.All} {
 		seen := map[change]bool{}
 		for seed := range uint64(200) {
-			p, err := Draw(seed, Options{Scenario: scenario})
+			p, err := cluster.Draw(seed, cluster.Options{Scenario: scenario})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/testkit/sweep"
@@ -15,9 +16,9 @@ import (
 
 // rolled runs a rolling restart in a cluster without other faults. It returns the restarted nodes, the writes
 // that were rejected because of too few replicas, and whether the rolling restart has completed.
-func rolled(t *testing.T, seed uint64, minISR string) (r Result, restarted, tooFew int, done bool) {
+func rolled(t *testing.T, seed uint64, minISR string) (r cluster.Result, restarted, tooFew int, done bool) {
 	t.Helper()
-	p, err := Draw(seed, Options{Scenario: "calm", Acks: "all", For: 30 * clock.Second, Set: []Setting{{Key: "min.insync.replicas", Value: minISR}}})
+	p, err := cluster.Draw(seed, cluster.Options{Scenario: "calm", Acks: "all", For: 30 * clock.Second, Set: []cluster.Setting{{Key: "min.insync.replicas", Value: minISR}}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,7 +28,7 @@ func rolled(t *testing.T, seed uint64, minISR string) (r Result, restarted, tooF
 	}
 	p.Faults = faults.Schedule{f}
 	lives := map[engine.NodeID]engine.Incarnation{}
-	s := run.Open(p, RunOptions{
+	s := run.Open(p, cluster.RunOptions{
 		OnFact: func(_ clock.Instant, node engine.NodeID, inc engine.Incarnation, _ engine.Fact) { lives[node] = inc },
 		OnProbe: func(at clock.Instant, _ engine.NodeID, name string) {
 			if at >= f.At && strings.HasPrefix(name, "replica.produce.too-few") { // a cluster may also reject writes while it starts
@@ -81,12 +82,12 @@ func TestPlansHaveRolls(t *testing.T) {
 	for scenario, want := range map[string][2]int{plan.Mixed: {n / 15, n / 5}, plan.Rolling: {n, n}} { // unordered: the cases are alone
 		with := 0
 		for seed := uint64(1); seed <= uint64(n); seed++ {
-			p, err := Draw(seed, Options{Scenario: scenario})
+			p, err := cluster.Draw(seed, cluster.Options{Scenario: scenario})
 			if err != nil {
 				t.Fatal(err)
 			}
 			text := p.String()
-			if again, err := ParsePlan(text); err != nil || again.String() != text {
+			if again, err := cluster.ParsePlan(text); err != nil || again.String() != text {
 				t.Fatalf("seed %s does not read back: %v", plan.SeedString(seed), err)
 			}
 			if strings.Contains(text, " roll n") {

@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"strings"
@@ -6,12 +6,13 @@ import (
 
 	"trial/checks"
 	"trial/faults"
+	"trial/sim/cluster"
 )
 
 // Messages arrive after every kind of change, and all guarantees hold.
 func TestMessagesArriveAfterEveryChange(t *testing.T) {
 	t.Parallel()
-	p, err := Draw(1, Options{Scenario: "acks-all", Set: []Setting{{Key: "broker.session.timeout.ms", Value: "2000"}}})
+	p, err := cluster.Draw(1, cluster.Options{Scenario: "acks-all", Set: []cluster.Setting{{Key: "broker.session.timeout.ms", Value: "2000"}}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,7 +34,7 @@ func TestMessagesArriveAfterEveryChange(t *testing.T) {
 		t.Fatal(err)
 	}
 	told := 0
-	r := Run(p, RunOptions{OnChange: func(e checks.FaultEvent) {
+	r := cluster.Run(p, cluster.RunOptions{OnChange: func(e checks.FaultEvent) {
 		if strings.HasSuffix(e.Text, "that arrived late") {
 			told++
 		}

@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"strings"
@@ -6,14 +6,15 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/sim/cluster"
 	"trial/sim/testkit/sweep"
 )
 
 // runFaults runs seed 1 of the scenario calm with the given faults.
-func runFaults(t *testing.T, o Options, schedule string, change func(p *Plan)) (Result, string) {
+func runFaults(t *testing.T, o cluster.Options, schedule string, change func(p *cluster.Plan)) (cluster.Result, string) {
 	t.Helper()
 	o.Scenario, o.For = "calm", 9*clock.Second
-	p, err := Draw(1, o)
+	p, err := cluster.Draw(1, o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -24,7 +25,7 @@ func runFaults(t *testing.T, o Options, schedule string, change func(p *Plan)) (
 		change(&p)
 	}
 	var trace strings.Builder
-	r := Run(p, RunOptions{Trace: &trace})
+	r := cluster.Run(p, cluster.RunOptions{Trace: &trace})
 	return r, trace.String()
 }
 
@@ -32,10 +33,10 @@ func runFaults(t *testing.T, o Options, schedule string, change func(p *Plan)) (
 // nothing.
 func TestFaultsOfDisksStrike(t *testing.T) {
 	t.Parallel()
-	two := func(p *Plan) { p.Nodes = []Node{{ID: 2, Volumes: 2}} }
+	two := func(p *cluster.Plan) { p.Nodes = []cluster.Node{{ID: 2, Volumes: 2}} }
 	for _, c := range []struct {
 		schedule string
-		change   func(p *Plan)
+		change   func(p *cluster.Plan)
 		want     []string // in the trace, in this order
 		not      string
 	}{
@@ -48,7 +49,7 @@ func TestFaultsOfDisksStrike(t *testing.T) {
 		{"5s fulldisk volume 1 of n2 for 2s", two, []string{"fault: fulldisk volume 1 of n2", " is offline: ", "n2 fault kill", "n2 fault start"}, "broker 2 ends"},
 	} {
 		t.Run(strings.Fields(c.schedule)[1], func(t *testing.T) {
-			r, trace := runFaults(t, Options{}, c.schedule, c.change)
+			r, trace := runFaults(t, cluster.Options{}, c.schedule, c.change)
 			if r.Failed() || r.Skipped > 0 {
 				t.Errorf("%s; %d faults were skipped", r.Sentence(), r.Skipped)
 			}
@@ -68,11 +69,11 @@ func TestFaultsOfDisksStrike(t *testing.T) {
 }
 
 func TestPlansNameOnlyVolumesThatAreThere(t *testing.T) {
-	p, err := Draw(1, Options{})
+	p, err := cluster.Draw(1, cluster.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.Nodes = []Node{{ID: 2, Volumes: 2}}
+	p.Nodes = []cluster.Node{{ID: 2, Volumes: 2}}
 	for text, want := range map[string]string{
 		"5s rot volume 1 of n2": "", "5s rot volume 2 of n2": "n2 has 2 volumes", "5s rot volume 1 of n1": "n1 has 1 volumes", "5s rot volume 7 of controller": "",
 	} {
@@ -88,24 +89,24 @@ func TestPlansNameOnlyVolumesThatAreThere(t *testing.T) {
 // The budget allows corruption only if other replicas have intact copies.
 func TestDamageNeedsCopiesElsewhere(t *testing.T) {
 	t.Parallel()
-	flush := Setting{Key: "log.flush.interval.messages", Value: "1"} // so that synced data exist
+	flush := cluster.Setting{Key: "log.flush.interval.messages", Value: "1"} // so that synced data exist
 	for _, c := range []struct {
 		name, schedule string
 		brokers        int32
-		mode           Mode
+		mode           cluster.Mode
 		strikes        bool
 		why            string // why the fault was skipped
 	}{
-		{"three copies", "8s rot n2", 3, Budget, true, ""},
-		{"one copy", "8s rot n1", 1, Budget, false, "it is the last in-sync or eligible replica"},
-		{"one copy, unbounded", "8s rot n1", 1, Unbounded, true, ""},
-		{"others not in sync", "8s kill n3 for 3s\n8.1s rot n2", 3, Budget, false, "n3 is down or paused"},
-		{"damage elsewhere", "8s rot n2\n8.5s rot n3", 3, Budget, false, "n2 has corrupt data"},
-		{"the only disk", "8s losedisk n1 for 1s", 1, Budget, false, "it is the last in-sync or eligible replica"},
-		{"a write", "8s misdirect n2 for 3s", 3, Budget, true, ""},
+		{"three copies", "8s rot n2", 3, cluster.Budget, true, ""},
+		{"one copy", "8s rot n1", 1, cluster.Budget, false, "it is the last in-sync or eligible replica"},
+		{"one copy, unbounded", "8s rot n1", 1, cluster.Unbounded, true, ""},
+		{"others not in sync", "8s kill n3 for 3s\n8.1s rot n2", 3, cluster.Budget, false, "n3 is down or paused"},
+		{"damage elsewhere", "8s rot n2\n8.5s rot n3", 3, cluster.Budget, false, "n2 has corrupt data"},
+		{"the only disk", "8s losedisk n1 for 1s", 1, cluster.Budget, false, "it is the last in-sync or eligible replica"},
+		{"a write", "8s misdirect n2 for 3s", 3, cluster.Budget, true, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			_, trace := runFaults(t, Options{Mode: c.mode, Brokers: c.brokers, Set: []Setting{flush}}, c.schedule, nil)
+			_, trace := runFaults(t, cluster.Options{Mode: c.mode, Brokers: c.brokers, Set: []cluster.Setting{flush}}, c.schedule, nil)
 			skipped := ""
 			for _, line := range strings.Split(trace, "\n") {
 				if strings.Contains(line, "fault skipped") {
@@ -124,11 +125,11 @@ func TestDamageNeedsCopiesElsewhere(t *testing.T) {
 func TestDamageIsTheSameEachTime(t *testing.T) {
 	t.Parallel()
 	for _, seed := range sweep.Seeds(t, 1, 2) {
-		p, err := Draw(seed, Options{Scenario: "disks", Mode: Unbounded, For: 10 * clock.Second})
+		p, err := cluster.Draw(seed, cluster.Options{Scenario: "disks", Mode: cluster.Unbounded, For: 10 * clock.Second})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if a, b := Run(p, RunOptions{}), Run(p, RunOptions{}); a.Hash != b.Hash || a.Sentence() != b.Sentence() {
+		if a, b := cluster.Run(p, cluster.RunOptions{}), cluster.Run(p, cluster.RunOptions{}); a.Hash != b.Hash || a.Sentence() != b.Sentence() {
 			t.Errorf("seed %d: hashes %x and %x, %s and %s", seed, a.Hash, b.Hash, a.Sentence(), b.Sentence())
 		}
 	}

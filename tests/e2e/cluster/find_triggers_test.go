@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"bytes"
@@ -10,21 +10,22 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/faults"
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
 
 // anchoredPlan returns a plan of the scenario calm with the given faults.
-func anchoredPlan(t *testing.T, mode Mode, schedule string) Plan {
+func anchoredPlan(t *testing.T, mode cluster.Mode, schedule string) cluster.Plan {
 	t.Helper()
-	p, err := Draw(3, Options{Scenario: "calm", Mode: mode, For: 10 * clock.Second})
+	p, err := cluster.Draw(3, cluster.Options{Scenario: "calm", Mode: mode, For: 10 * clock.Second})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if p.Faults, err = faults.Parse(schedule); err != nil {
 		t.Fatal(err)
 	}
-	p, err = ParsePlan(p.String())
+	p, err = cluster.ParsePlan(p.String())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,13 +35,13 @@ func anchoredPlan(t *testing.T, mode Mode, schedule string) Plan {
 // The fault is injected after the simulation event with the third acknowledgement, and before any
 // other event.
 func TestAnchoredFaultsStrikeBetweenTwoEvents(t *testing.T) {
-	p := anchoredPlan(t, Unbounded, `
+	p := anchoredPlan(t, cluster.Unbounded, `
 		after 3 acks of t-0: kill leader of t-0 for 2s
 		when the ISR of t-0 is {1,2,3}, after 2 confirmed sends of c1, 4s later: pause controller for 1s`)
 	var trace bytes.Buffer
 	acks, third := 0, clock.Instant(0)
 	leader := engine.NodeID(0)
-	r := Run(p, RunOptions{Trace: &trace, OnFact: func(at clock.Instant, node engine.NodeID, _ engine.Incarnation, f engine.Fact) {
+	r := cluster.Run(p, cluster.RunOptions{Trace: &trace, OnFact: func(at clock.Instant, node engine.NodeID, _ engine.Incarnation, f engine.Fact) {
 		if f, ok := f.(view.ProduceAcked); ok && f.Topic == "t" && f.Partition == 0 {
 			if acks++; acks == 3 {
 				third, leader = at, node
@@ -79,21 +80,21 @@ func TestAnchoredFaultsStrikeBetweenTwoEvents(t *testing.T) {
 // A run with triggers is reproducible: a second run has the same hash, also with a trace and with
 // other checkers.
 func TestAnchoredRunsAreDeterministic(t *testing.T) {
-	p := anchoredPlan(t, Unbounded, `
+	p := anchoredPlan(t, cluster.Unbounded, `
 		after 40 leader appends of t-0, before its high watermark moves: kill leader of t-0 for 2s
 		when t-0 has no leader: power n1 for 1s
 		after 1 unfencing of n1: cut n1 | rest for 1s
 		after 1 ISR shrink of t-0, 20ms later: hold fetch from follower of t-0 for 1s
 		after 2 controller elections: pause controller for 2s`)
-	want := Verify(p, RunOptions{})
+	want := cluster.Verify(p, cluster.RunOptions{})
 	if want.Failed() {
 		t.Fatal(want.Sentence())
 	}
 	if want.Faults < 3 {
 		t.Errorf("only %d faults struck", want.Faults)
 	}
-	for name, o := range map[string]RunOptions{"traced": {Trace: &bytes.Buffer{}}, "black box": {BlackBox: true}} {
-		if r := Run(p, o); r.Hash != want.Hash || r.Faults != want.Faults || r.Skipped != want.Skipped {
+	for name, o := range map[string]cluster.RunOptions{"traced": {Trace: &bytes.Buffer{}}, "black box": {BlackBox: true}} {
+		if r := cluster.Run(p, o); r.Hash != want.Hash || r.Faults != want.Faults || r.Skipped != want.Skipped {
 			t.Errorf("%s: hash %#x, %d faults, %d skipped; want %#x, %d, %d", name, r.Hash, r.Faults, r.Skipped, want.Hash, want.Faults, want.Skipped)
 		}
 	}
@@ -109,7 +110,7 @@ func TestAnchoredFaultsKeepTheBudget(t *testing.T) {
 		after 1 end of n1: power n2 for 1s
 		after 99999999 acks of t-0: power n3 for 1s`
 	var trace bytes.Buffer
-	r := Run(anchoredPlan(t, Budget, schedule), RunOptions{Trace: &trace})
+	r := cluster.Run(anchoredPlan(t, cluster.Budget, schedule), cluster.RunOptions{Trace: &trace})
 	if r.Failed() || r.Faults != 1 || r.Skipped != 2 {
 		t.Errorf("%s; %d faults struck and %d were skipped, want 1 and 2", r.Sentence(), r.Faults, r.Skipped)
 	}
@@ -121,7 +122,7 @@ func TestAnchoredFaultsKeepTheBudget(t *testing.T) {
 			t.Errorf("the trace does not say %q", want)
 		}
 	}
-	if r := Run(anchoredPlan(t, Unbounded, schedule), RunOptions{}); r.Failed() || r.Faults != 2 {
+	if r := cluster.Run(anchoredPlan(t, cluster.Unbounded, schedule), cluster.RunOptions{}); r.Failed() || r.Faults != 2 {
 		t.Errorf("unbounded: %s; %d faults struck, want 2", r.Sentence(), r.Faults)
 	}
 }
@@ -140,7 +141,7 @@ func TestEveryHappeningHappens(t *testing.T) {
 		return out
 	}
 	for seed := uint64(1); seed < 12 && len(missing()) > 0; seed++ {
-		p, err := Draw(seed, Options{Scenario: "elections", Mode: Unbounded, Set: []Setting{{Key: "min.insync.replicas", Value: "1"}}})
+		p, err := cluster.Draw(seed, cluster.Options{Scenario: "elections", Mode: cluster.Unbounded, Set: []cluster.Setting{{Key: "min.insync.replicas", Value: "1"}}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -161,9 +162,9 @@ func TestEveryHappeningHappens(t *testing.T) {
 
 // If a trigger waits for a state that already exists, the fault is injected at once.
 func TestStatesHoldAtTheBound(t *testing.T) {
-	p := anchoredPlan(t, Unbounded, "after 6s, when the ISR of t-0 is {n1, n2, n3}: pause n1 for 1s\nafter 6s, when the high watermark of t-0 reaches 5: pause n2 for 1s\n")
+	p := anchoredPlan(t, cluster.Unbounded, "after 6s, when the ISR of t-0 is {n1, n2, n3}: pause n1 for 1s\nafter 6s, when the high watermark of t-0 reaches 5: pause n2 for 1s\n")
 	var trace bytes.Buffer
-	r := Run(p, RunOptions{Trace: &trace})
+	r := cluster.Run(p, cluster.RunOptions{Trace: &trace})
 	if r.Failed() || r.Faults != 2 {
 		t.Fatalf("%s; %d faults struck, want 2", r.Sentence(), r.Faults)
 	}
@@ -175,13 +176,13 @@ func TestStatesHoldAtTheBound(t *testing.T) {
 }
 
 func TestPlansRefuseAnchorsOnNobody(t *testing.T) {
-	p := anchoredPlan(t, Budget, "after 1 ack of t-0: kill n1 for 1s")
+	p := anchoredPlan(t, cluster.Budget, "after 1 ack of t-0: kill n1 for 1s")
 	for _, c := range []struct{ old, new, want string }{
 		{"ack of t-0", "ack of t-99", "there is no partition t-99"},
 		{"1 ack", "1 sneeze", "unknown event"},
 		{"1 ack of t-0", "1 fencing of n9", "there is no broker n9"},
 	} {
-		if _, err := ParsePlan(strings.Replace(p.String(), c.old, c.new, 1)); err == nil || !strings.Contains(err.Error(), c.want) {
+		if _, err := cluster.ParsePlan(strings.Replace(p.String(), c.old, c.new, 1)); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%q: error %v, want one that says %q", c.new, err, c.want)
 		}
 	}

@@ -1,10 +1,11 @@
-package cluster
+package cluster_test
 
 import (
 	"strings"
 	"testing"
 
 	"trial/client/workload"
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/testkit/sweep"
 )
@@ -13,20 +14,20 @@ import (
 // partitions.
 func TestUpkeepBreaksNothing(t *testing.T) {
 	t.Parallel()
-	for _, mode := range []Mode{Budget, Unbounded} {
+	for _, mode := range []cluster.Mode{cluster.Budget, cluster.Unbounded} {
 		for _, seed := range sweep.Seeds(t, 1, 1) {
-			p, err := Draw(seed, Options{Scenario: plan.Upkeep, Mode: mode})
+			p, err := cluster.Draw(seed, cluster.Options{Scenario: plan.Upkeep, Mode: mode})
 			if err != nil {
 				t.Fatal(err)
 			}
-			if r := Run(p, RunOptions{}); r.Failed() {
+			if r := cluster.Run(p, cluster.RunOptions{}); r.Failed() {
 				t.Errorf("%s seed %s: %s", mode, plan.SeedString(seed), r.Sentence())
 			}
 		}
 	}
 }
 
-func operatorOf(p *Plan) *Client {
+func operatorOf(p *cluster.Plan) *cluster.Client {
 	for i := range p.Clients {
 		if p.Clients[i].Role == workload.Operator {
 			return &p.Clients[i]
@@ -41,8 +42,8 @@ func TestUpkeepKeepsToThePlan(t *testing.T) {
 	t.Parallel()
 	lower, unclean := 0, 0
 	for seed := uint64(1); seed <= 60; seed++ {
-		for _, mode := range []Mode{Budget, Unbounded} {
-			p, err := Draw(seed, Options{Scenario: plan.Upkeep, Mode: mode})
+		for _, mode := range []cluster.Mode{cluster.Budget, cluster.Unbounded} {
+			p, err := cluster.Draw(seed, cluster.Options{Scenario: plan.Upkeep, Mode: mode})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -50,12 +51,12 @@ func TestUpkeepKeepsToThePlan(t *testing.T) {
 			if int(topic.MinISR) > c.MinISR || !topic.MinISRChanges || c.Unclean != 0 && !topic.Unclean {
 				t.Errorf("%s seed %s: the judges hear of %+v, the operator is %v", mode, plan.SeedString(seed), topic, c.Config)
 			}
-			if mode == Unbounded && c.MinISR < p.MinISR("t") {
+			if mode == cluster.Unbounded && c.MinISR < p.MinISR("t") {
 				lower++
 			}
 			unclean += c.Unclean
 		}
-		p, err := Draw(seed, Options{Scenario: plan.Upkeep, Mode: Unbounded, Set: []Setting{{Key: plan.MinISR, Value: "2"}, {Key: plan.UncleanElection, Value: "false"}}})
+		p, err := cluster.Draw(seed, cluster.Options{Scenario: plan.Upkeep, Mode: cluster.Unbounded, Set: []cluster.Setting{{Key: plan.MinISR, Value: "2"}, {Key: plan.UncleanElection, Value: "false"}}})
 		if c := operatorOf(&p); err != nil || c.MinISR != 2 || c.Replicas != 2 || c.Unclean != 0 {
 			t.Errorf("seed %s: min.insync.replicas was fixed, the operator is %v (%v)", plan.SeedString(seed), c.Config, err)
 		}
@@ -64,11 +65,11 @@ func TestUpkeepKeepsToThePlan(t *testing.T) {
 		t.Errorf("min.insync.replicas was lowered in %d plans, unclean elections were asked for in %d", lower, unclean)
 	}
 	for words, want := range map[string]string{" unclean=1": "need mode unbounded", " min.isr=1": "has min.insync.replicas=2"} { // unordered: the cases are alone
-		p, err := Draw(1, Options{Scenario: plan.Upkeep})
+		p, err := cluster.Draw(1, cluster.Options{Scenario: plan.Upkeep})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := ParsePlan(strings.Replace(p.String(), " upkeep=1", " upkeep=1"+words, 1)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := cluster.ParsePlan(strings.Replace(p.String(), " upkeep=1", " upkeep=1"+words, 1)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("with%s: %v, want %q", words, err, want)
 		}
 	}

@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"trial/clock"
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/testkit/sweep"
 )
@@ -15,20 +16,20 @@ import (
 func TestAPartitionHasALeaderAgainInTime(t *testing.T) {
 	t.Parallel()
 	for _, timeouts := range [][2]int64{{0, 0}, {9000, 2000}, {6000, 500}, {2000, 1000}, {2000, 50}, {12_000, 6000}} {
-		var set []Setting
+		var set []cluster.Setting
 		if timeouts[0] > 0 { // otherwise the seed determines them
-			set = []Setting{{Key: "broker.session.timeout.ms", Value: strconv.FormatInt(timeouts[0], 10)}, {Key: "broker.heartbeat.interval.ms", Value: strconv.FormatInt(timeouts[1], 10)}}
+			set = []cluster.Setting{{Key: "broker.session.timeout.ms", Value: strconv.FormatInt(timeouts[0], 10)}, {Key: "broker.heartbeat.interval.ms", Value: strconv.FormatInt(timeouts[1], 10)}}
 		}
 		measured := 0
 		for _, seed := range sweep.Seeds(t, 1, 1) {
-			p, err := Draw(seed, Options{Scenario: plan.Failover, Set: set})
+			p, err := cluster.Draw(seed, cluster.Options{Scenario: plan.Failover, Set: set})
 			if err != nil {
 				t.Fatal(err)
 			}
 			for i := range p.Clients {
 				p.Clients[i].Rate = min(p.Clients[i].Rate, 5) // the test does not depend on the load
 			}
-			r := Run(p, RunOptions{})
+			r := cluster.Run(p, cluster.RunOptions{})
 			if r.Failed() || sweep.Fixed() && len(r.Recoveries) == 0 {
 				t.Errorf("timeouts %v, seed %s: %s, %d leaders were replaced", timeouts, plan.SeedString(seed), r.Sentence(), len(r.Recoveries))
 			}
@@ -47,7 +48,7 @@ func TestAPartitionHasALeaderAgainInTime(t *testing.T) {
 
 // RecoveryBounds computes the formula in checks/README.md.
 func TestRecoveryBoundsAreTheFormula(t *testing.T) {
-	p := Plan{Net: plan.Net{Latency: clock.Ms(1), Jitter: clock.Ms(2), TailOneIn: 100, Tail: clock.Ms(7)}, Disk: plan.Disk{Sync: clock.Ms(5)}}
+	p := cluster.Plan{Net: plan.Net{Latency: clock.Ms(1), Jitter: clock.Ms(2), TailOneIn: 100, Tail: clock.Ms(7)}, Disk: plan.Disk{Sync: clock.Ms(5)}}
 	p.Set("broker.session.timeout.ms", "8000")
 	p.Set("broker.heartbeat.interval.ms", "500")
 	const trip = 2*(1+2+7) + 4*5
@@ -60,7 +61,7 @@ func TestRecoveryBoundsAreTheFormula(t *testing.T) {
 func BenchmarkFailover(b *testing.B) {
 	for _, n := range []int32{10, 100, 1000} {
 		b.Run(fmt.Sprintf("partitions=%d", n), func(b *testing.B) {
-			p, err := Draw(1, Options{Scenario: plan.Failover})
+			p, err := cluster.Draw(1, cluster.Options{Scenario: plan.Failover})
 			if err != nil {
 				b.Fatal(err)
 			}

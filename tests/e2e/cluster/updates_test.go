@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"slices"
@@ -9,17 +9,18 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/faults"
+	"trial/sim/cluster"
 )
 
 // changing returns a plan without faults. It has five nodes, and the last two are only brokers.
-func changing(t *testing.T, lines ...string) (Plan, error) {
+func changing(t *testing.T, lines ...string) (cluster.Plan, error) {
 	t.Helper()
-	p, err := Draw(1, Options{Scenario: "calm", Brokers: 5, For: 30 * clock.Second, Acks: "all"})
+	p, err := cluster.Draw(1, cluster.Options{Scenario: "calm", Brokers: 5, For: 30 * clock.Second, Acks: "all"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	head, tail, _ := strings.Cut(p.String(), "topic ")
-	return ParsePlan(head + strings.Join(lines, "\n") + "\ntopic " + tail)
+	return cluster.ParsePlan(head + strings.Join(lines, "\n") + "\ntopic " + tail)
 }
 
 // A new broker gets no replicas by itself. A leaving broker stops when it has no replicas any more.
@@ -30,11 +31,11 @@ func TestBrokersJoinAndLeave(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again, err := ParsePlan(p.String()); err != nil || again.String() != p.String() {
+	if again, err := cluster.ParsePlan(p.String()); err != nil || again.String() != p.String() {
 		t.Errorf("it does not read back: %v", err)
 	}
 	var began, hosted clock.Instant
-	r := Run(p, RunOptions{OnFact: func(at clock.Instant, node engine.NodeID, _ engine.Incarnation, f engine.Fact) {
+	r := cluster.Run(p, cluster.RunOptions{OnFact: func(at clock.Instant, node engine.NodeID, _ engine.Incarnation, f engine.Fact) {
 		if node == 4 && began == 0 {
 			began = at
 		}
@@ -61,7 +62,7 @@ func TestBrokersWithReplicasStay(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.Faults = faults.Schedule{f}
-	if r := Run(p, RunOptions{}); r.Failed() || len(r.Stayed) == 0 {
+	if r := cluster.Run(p, cluster.RunOptions{}); r.Failed() || len(r.Stayed) == 0 {
 		t.Errorf("%s; %v stayed", r.Sentence(), r.Stayed)
 	}
 }

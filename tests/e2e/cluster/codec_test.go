@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"slices"
@@ -8,6 +8,7 @@ import (
 	"trial/client"
 	"trial/client/workload"
 	"trial/faults"
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
@@ -19,11 +20,11 @@ func TestEveryCodecPasses(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			for n, typ := range []string{"", "uncompressed", "zstd"} {
 				seed := uint64(100*i + n)
-				p, err := Draw(seed, Options{Mode: [...]Mode{Budget, Unbounded}[n%2], For: 6_000_000_000})
+				p, err := cluster.Draw(seed, cluster.Options{Mode: [...]cluster.Mode{cluster.Budget, cluster.Unbounded}[n%2], For: 6_000_000_000})
 				if err != nil {
 					t.Fatal(err)
 				}
-				p.Clients = slices.DeleteFunc(p.Clients, func(c Client) bool { return c.Role == workload.Operator }) // it changes compression.type
+				p.Clients = slices.DeleteFunc(p.Clients, func(c cluster.Client) bool { return c.Role == workload.Operator }) // it changes compression.type
 				p.Faults = slices.DeleteFunc(p.Faults, func(f faults.Fault) bool {
 					return faults.Check(faults.Schedule{f}, p.BrokerNames(), p.ClientNames()) != nil
 				})
@@ -36,10 +37,10 @@ func TestEveryCodecPasses(t *testing.T) {
 					typ = "producer"
 				}
 				p.Topics[0].Configs = plan.SetConfig(p.Topics[0].Configs, "compression.type", typ)
-				if p, err = ParsePlan(p.String()); err != nil {
+				if p, err = cluster.ParsePlan(p.String()); err != nil {
 					t.Fatal(err)
 				}
-				r := Verify(p, RunOptions{})
+				r := cluster.Verify(p, cluster.RunOptions{})
 				if r.Failed() {
 					t.Errorf("%s to %s: %s\n%s", name, typ, r.Sentence(), p)
 				}
@@ -62,7 +63,7 @@ func TestEveryCodecPasses(t *testing.T) {
 	}
 }
 
-func probeHits(r *Result, probe string) int64 {
+func probeHits(r *cluster.Result, probe string) int64 {
 	for _, p := range r.Probes {
 		if p.Name == probe {
 			return p.Hits
@@ -76,7 +77,7 @@ func probeHits(r *Result, probe string) int64 {
 func TestPlansNameCodecs(t *testing.T) {
 	producers, topics := map[string]int{}, map[string]int{}
 	for seed := range uint64(300) {
-		p, err := Draw(seed, Options{})
+		p, err := cluster.Draw(seed, cluster.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -98,9 +99,9 @@ func TestPlansNameCodecs(t *testing.T) {
 			t.Errorf("topics have %v", topics)
 		}
 	}
-	p, _ := Draw(1, Options{})
+	p, _ := cluster.Draw(1, cluster.Options{})
 	text := strings.Replace(p.String(), "client   c1 producer", "client   c1 producer codec=brotli", 1)
-	if _, err := ParsePlan(text); err == nil || !strings.Contains(err.Error(), `codec=brotli: unknown codec; known are none, gzip, snappy, lz4, zstd`) ||
+	if _, err := cluster.ParsePlan(text); err == nil || !strings.Contains(err.Error(), `codec=brotli: unknown codec; known are none, gzip, snappy, lz4, zstd`) ||
 		!strings.Contains(err.Error(), "line ") {
 		t.Errorf("error %v", err)
 	}

@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 
 	"trial/engine"
 	"trial/faults"
+	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/sim/cluster/world"
@@ -18,8 +19,8 @@ func TestFaultsForServicesAreAdded(t *testing.T) {
 	seen := map[faults.Action]int{}
 	together, withBroker, long := 0, 0, 0
 	for seed := range uint64(200) {
-		o := Options{Mode: scenario.GenericMode(seed), NoClients: true}
-		was, err := Draw(seed, o)
+		o := cluster.Options{Mode: scenario.GenericMode(seed), NoClients: true}
+		was, err := cluster.Draw(seed, o)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -69,11 +70,11 @@ func TestFaultsForServicesAreAdded(t *testing.T) {
 
 // A fault finds the machines of services among the guests.
 func TestServicesAreGuests(t *testing.T) {
-	p, err := Draw(1, Options{Scenario: "calm", NoClients: true})
+	p, err := cluster.Draw(1, cluster.Options{Scenario: "calm", NoClients: true})
 	if err != nil {
 		t.Fatal(err)
 	}
-	live, err := run.OpenLive(p, RunOptions{}, 1_700_000_000_000,
+	live, err := run.OpenLive(p, cluster.RunOptions{}, 1_700_000_000_000,
 		world.Guest{Name: "app", Program: &idle{}}, world.Guest{Name: "pay-2", Program: &idle{}, Service: true}, world.Guest{Name: "pay-1", Program: &idle{}, Service: true})
 	if err != nil {
 		t.Fatal(err)

@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"strings"
@@ -7,6 +7,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/testkit/sweep"
 )
@@ -16,8 +17,8 @@ import (
 func TestTopicsChangeUnderLoad(t *testing.T) {
 	t.Parallel()
 	for _, seed := range sweep.Seeds(t, 1, 2) {
-		p, err := Draw(seed, Options{Scenario: "calm", Acks: "all", For: 30 * clock.Second, Topics: []Topic{
-			{Name: "orders", Partitions: 2, Replicas: 3, Configs: []Setting{{Key: plan.MinISR, Value: "2"}}},
+		p, err := cluster.Draw(seed, cluster.Options{Scenario: "calm", Acks: "all", For: 30 * clock.Second, Topics: []cluster.Topic{
+			{Name: "orders", Partitions: 2, Replicas: 3, Configs: []cluster.Setting{{Key: plan.MinISR, Value: "2"}}},
 			{Name: "old", Partitions: 2, Replicas: 3, Until: clock.Instant(12 * clock.Second)},
 			{Name: "returns", Partitions: 3, Replicas: 3, From: clock.Instant(11 * clock.Second)},
 		}})
@@ -25,15 +26,15 @@ func TestTopicsChangeUnderLoad(t *testing.T) {
 			t.Fatal(err)
 		}
 		at := clock.Instant(10 * clock.Second)
-		p.Updates = []plan.Update{{At: at, Topic: "orders", Setting: Setting{Key: "partitions", Value: "5"}}, {At: at, Topic: "orders", Setting: Setting{Key: "retention.ms", Value: "600000"}}}
+		p.Updates = []plan.Update{{At: at, Topic: "orders", Setting: cluster.Setting{Key: "partitions", Value: "5"}}, {At: at, Topic: "orders", Setting: cluster.Setting{Key: "retention.ms", Value: "600000"}}}
 		for i := range p.Clients {
 			p.Clients[i].MetadataAgeMs = 2000
 		}
-		if p, err = ParsePlan(p.String()); err != nil {
+		if p, err = cluster.ParsePlan(p.String()); err != nil {
 			t.Fatal(err)
 		}
 		acked, last := map[string]int64{}, clock.Instant(0) // by partition; time of the last acknowledgement in the deleted topic
-		r := Run(p, RunOptions{OnFact: func(at clock.Instant, _ engine.NodeID, _ engine.Incarnation, f engine.Fact) {
+		r := cluster.Run(p, cluster.RunOptions{OnFact: func(at clock.Instant, _ engine.NodeID, _ engine.Incarnation, f engine.Fact) {
 			if a, ok := f.(view.ProduceAcked); ok {
 				acked[plan.PartitionName(a.Topic, a.Partition)] += a.Batch.Last - a.Batch.Base + 1
 				if a.Topic == "old" {

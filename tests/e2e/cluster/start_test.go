@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"slices"
@@ -6,20 +6,21 @@ import (
 
 	"trial/checks/history"
 	"trial/clock"
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
 // A cluster that starts with high numbers continues from them, and a producer whose epochs are used up gets
 // another producer id.
 func TestStartNumbers(t *testing.T) {
-	p, err := Draw(1, Options{Scenario: "transactions"})
+	p, err := cluster.Draw(1, cluster.Options{Scenario: "transactions"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	p.Start = plan.Start{LeaderEpoch: 1 << 30, Offset: 1<<31 - 20, ProducerID: 1<<32 - 5, ProducerEpoch: 32_760, Generation: 1 << 30}
 	p.Faults, p.For = nil, 3*clock.Second
 	var events []history.Event
-	r := Run(p, RunOptions{OnHistory: func(e history.Event) { events = append(events, e) }})
+	r := cluster.Run(p, cluster.RunOptions{OnHistory: func(e history.Event) { events = append(events, e) }})
 	if r.Failed() {
 		t.Fatal(r.Sentence())
 	}

@@ -1,8 +1,9 @@
-package cluster
+package cluster_test
 
 import (
 	"testing"
 
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
@@ -25,11 +26,11 @@ topic u partitions=1 replicas=3 min.insync.replicas=2
 		"a full group":           group + "\nset group.max.size=1",
 		"a deleted output topic": group + "\ndo 5s delete u",
 	} {
-		p, err := ParsePlan(head + lines)
+		p, err := cluster.ParsePlan(head + lines)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r := Run(p, RunOptions{}); r.Verdict != Pass {
+		if r := cluster.Run(p, cluster.RunOptions{}); r.Verdict != cluster.Pass {
 			t.Errorf("%s: %s", name, r.Sentence())
 		}
 	}
@@ -37,7 +38,7 @@ topic u partitions=1 replicas=3 min.insync.replicas=2
 
 func TestGeneratedClientsObeyTheLimitsOfTheCaller(t *testing.T) {
 	for seed := range uint64(25) {
-		p, err := Draw(seed, Options{Scenario: plan.Core, Set: []Setting{
+		p, err := cluster.Draw(seed, cluster.Options{Scenario: plan.Core, Set: []cluster.Setting{
 			{Key: "group.min.session.timeout.ms", Value: "6000"}, {Key: "transaction.max.timeout.ms", Value: "2000"},
 			{Key: "group.coordinator.rebalance.protocols", Value: "classic"},
 		}})

@@ -1,10 +1,11 @@
-package cluster
+package cluster_test
 
 import (
 	"slices"
 	"testing"
 
 	"trial/client/workload"
+	"trial/sim/cluster"
 )
 
 // Some plans have a client that creates and deletes topics with the same names. It stops with
@@ -12,17 +13,17 @@ import (
 func TestSomePlansChurnTopics(t *testing.T) {
 	with := 0
 	for seed := range uint64(120) {
-		p, err := Draw(seed, Options{})
+		p, err := cluster.Draw(seed, cluster.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		i := slices.IndexFunc(p.Clients, func(c Client) bool { return c.Role == workload.Admin })
+		i := slices.IndexFunc(p.Clients, func(c cluster.Client) bool { return c.Role == workload.Admin })
 		if i < 0 {
 			continue
 		}
 		c := p.Clients[i]
 		with++
-		back, err := ParsePlan(p.String())
+		back, err := cluster.ParsePlan(p.String())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"fmt"
@@ -8,14 +8,15 @@ import (
 
 	"trial/client/workload"
 	"trial/internal/data/xslices"
+	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/testkit/sweep"
 )
 
-func losslessPlan(t *testing.T, elr bool, topic, producer, faults string) Plan {
+func losslessPlan(t *testing.T, elr bool, topic, producer, faults string) cluster.Plan {
 	t.Helper()
-	p, err := ParsePlan(fmt.Sprintf(`plan 1
+	p, err := cluster.ParsePlan(fmt.Sprintf(`plan 1
 seed 0x2c
 mode lossless
 for 30s
@@ -81,23 +82,23 @@ func TestOnlyOneBrokerCrashesAtATime(t *testing.T) {
 4.63s hold replication from rest for 11.17s
 7.80s kill leader of t-0 for 0.76s
 9.12s power n2 for 2.45s`)
-	if r := Run(p, RunOptions{}); r.Failed() || r.Lost > 0 || r.Faults != 3 || r.Blackouts != 1 {
+	if r := cluster.Run(p, cluster.RunOptions{}); r.Failed() || r.Lost > 0 || r.Faults != 3 || r.Blackouts != 1 {
 		t.Errorf("%s: %d records lost, %d faults, %d power failures", r.Sentence(), r.Lost, r.Faults, r.Blackouts)
 	}
-	p.Mode = Unbounded
-	if r := Run(p, RunOptions{}); r.Lost == 0 {
+	p.Mode = cluster.Unbounded
+	if r := cluster.Run(p, cluster.RunOptions{}); r.Lost == 0 {
 		t.Error("without the model these faults lose no record, so they test nothing")
 	}
 }
 
 func TestAFailedShutdownCountsAsACrash(t *testing.T) {
 	const stops = "4s stop n2 for 8s\n6s stop n3 for 5s\n9s power n1 for 1s\n"
-	clean := Run(losslessPlan(t, true, safeTopic, "acks=all", stops), RunOptions{})
+	clean := cluster.Run(losslessPlan(t, true, safeTopic, "acks=all", stops), cluster.RunOptions{})
 	if clean.Failed() || clean.Blackouts != 1 {
 		t.Errorf("after a clean shutdown: %s, %d power failures", clean.Sentence(), clean.Blackouts)
 	}
 	for _, file := range []string{"log", "recovery-point-offset-checkpoint"} { // only the first one prevents the marker
-		r := Run(losslessPlan(t, true, safeTopic, "acks=all", stops+"5s hold registration from n3 for 9s\n6s failsync "+file+" of n3 for 2s"), RunOptions{})
+		r := cluster.Run(losslessPlan(t, true, safeTopic, "acks=all", stops+"5s hold registration from n3 for 9s\n6s failsync "+file+" of n3 for 2s"), cluster.RunOptions{})
 		if r.Failed() || r.Lost > 0 || r.Blackouts != 0 {
 			t.Errorf("after a failed sync of %s: %s, %d power failures", file, r.Sentence(), r.Blackouts)
 		}
@@ -105,35 +106,35 @@ func TestAFailedShutdownCountsAsACrash(t *testing.T) {
 }
 
 func TestMeasuringTheMarginChangesNoRun(t *testing.T) {
-	p, err := Draw(3, Options{For: plan.DefaultFor / 3})
+	p, err := cluster.Draw(3, cluster.Options{For: plan.DefaultFor / 3})
 	if err != nil {
 		t.Fatal(err)
 	}
-	plain, measured := Run(p, RunOptions{}), Run(p, RunOptions{Margin: true})
+	plain, measured := cluster.Run(p, cluster.RunOptions{}), cluster.Run(p, cluster.RunOptions{Margin: true})
 	if plain.Hash != measured.Hash || plain.Margin.Copies != 0 || measured.Margin.Copies == 0 {
 		t.Errorf("hashes %#x and %#x, margins %+v and %+v", plain.Hash, measured.Hash, plain.Margin, measured.Margin)
 	}
 }
 
 func TestLosslessSeedsWeakenNothingAndIgnoreTheConfiguration(t *testing.T) {
-	unsafe := []Setting{{Key: plan.MinISR, Value: "1"}, {Key: plan.ELRFeature, Value: "0"}, {Key: plan.UncleanElection, Value: "true"}}
+	unsafe := []cluster.Setting{{Key: plan.MinISR, Value: "1"}, {Key: plan.ELRFeature, Value: "0"}, {Key: plan.UncleanElection, Value: "true"}}
 	for _, seed := range sweep.Seeds(t, 1, 100) {
-		p, err := Draw(seed, Options{Scenario: []string{plan.Core, plan.All}[seed%2], Mode: Lossless})
+		p, err := cluster.Draw(seed, cluster.Options{Scenario: []string{plan.Core, plan.All}[seed%2], Mode: cluster.Lossless})
 		if err != nil {
 			t.Fatal(err)
 		}
-		weakClient := func(c Client) bool {
+		weakClient := func(c cluster.Client) bool {
 			return c.Role == workload.Producer && c.Acks != -1 || c.Upkeep != 0 || c.Role == workload.Requester
 		}
-		weakTopic := func(x Topic) bool { return p.MinISR(x.Name) < 2 }
-		weakSetting := func(s Setting) bool { return plan.ChangesGuarantees(s.Key) }
+		weakTopic := func(x cluster.Topic) bool { return p.MinISR(x.Name) < 2 }
+		weakSetting := func(s cluster.Setting) bool { return plan.ChangesGuarantees(s.Key) }
 		if !p.ELR || p.Setting(plan.MinISR) != "2" || slices.ContainsFunc(p.Clients, weakClient) || slices.ContainsFunc(p.Topics, weakTopic) || slices.ContainsFunc(p.Settings, weakSetting) {
 			t.Fatalf("the seed weakens a guarantee:\n%v", p)
 		}
-		o := Options{Mode: Lossless, NoClients: true, Set: []Setting{{Key: plan.MinISR, Value: "2"}}}
-		safe, _ := Draw(seed, o)
+		o := cluster.Options{Mode: cluster.Lossless, NoClients: true, Set: []cluster.Setting{{Key: plan.MinISR, Value: "2"}}}
+		safe, _ := cluster.Draw(seed, o)
 		o.Set = unsafe
-		if other, err := Draw(seed, o); err != nil || other.ELR || other.Faults.String() != safe.Faults.String() {
+		if other, err := cluster.Draw(seed, o); err != nil || other.ELR || other.Faults.String() != safe.Faults.String() {
 			t.Fatalf("%v: an unsafe configuration gets\n%v\ninstead of\n%v", err, other, safe.Faults)
 		}
 	}
@@ -142,7 +143,7 @@ func TestLosslessSeedsWeakenNothingAndIgnoreTheConfiguration(t *testing.T) {
 // These seeds have followers that truncate their logs, which must not count as missing copies.
 func TestASafeConfigurationKeepsTwoCopies(t *testing.T) {
 	for _, seed := range sweep.Seeds(t, 0x1c, 3) {
-		p, err := Draw(seed, Options{Scenario: plan.Core, Mode: Lossless})
+		p, err := cluster.Draw(seed, cluster.Options{Scenario: plan.Core, Mode: cluster.Lossless})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -153,8 +154,8 @@ func TestASafeConfigurationKeepsTwoCopies(t *testing.T) {
 }
 
 func TestGeneratedTopicsGetTheReplicationFactorOfALosslessRun(t *testing.T) {
-	p, err := Draw(2, Options{Scenario: plan.Core, Mode: Lossless, Set: []Setting{{Key: "default.replication.factor", Value: "1"}}})
-	if err != nil || slices.ContainsFunc(p.Topics, func(x Topic) bool { return x.Replicas != 1 }) {
+	p, err := cluster.Draw(2, cluster.Options{Scenario: plan.Core, Mode: cluster.Lossless, Set: []cluster.Setting{{Key: "default.replication.factor", Value: "1"}}})
+	if err != nil || slices.ContainsFunc(p.Topics, func(x cluster.Topic) bool { return x.Replicas != 1 }) {
 		t.Errorf("%v: %+v", err, p.Topics)
 	}
 }

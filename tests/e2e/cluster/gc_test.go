@@ -1,0 +1,5 @@
+package cluster_test
+
+import "trial/internal/machine/lessgc"
+
+func init() { lessgc.Set() }
