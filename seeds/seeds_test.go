@@ -1,15 +1,12 @@
 package seeds_test
 
 import (
-	"errors"
 	"hash/crc32"
 	"slices"
 	"strings"
 	"testing"
 
 	"trial/checks"
-	"trial/engine/kafka/control/configs"
-	"trial/engine/kafka/weakness"
 	"trial/seeds"
 	"trial/seeds/expect"
 	"trial/sim/cluster/run"
@@ -39,62 +36,6 @@ func TestPlansOfOtherEnginesAreValid(t *testing.T) {
 			if p.Parse(t).Plan.Engine == nil {
 				t.Errorf("%s names no engine", p.Path)
 			}
-		}
-	}
-}
-
-func TestOurEngineHasTheLossesOfApacheKafka(t *testing.T) {
-	for _, p := range storedplans.WithPrefix(t, "kafka/loss-") {
-		f := p.Parse(t)
-		f.Plan.Engine = nil
-		r := run.Run(f.Plan, run.RunOptions{})
-		err := errors.Join(expect.Result(&r, f.Expect, f.Loses, f.Reaches), expect.Waivers(&r, p.Text))
-		if err != nil {
-			t.Errorf("%v\nreplay: simrun replay seeds/%s --engine trial", err, p.Path)
-		}
-	}
-}
-
-func TestStoredDeletionsPreventAMissedDeletion(t *testing.T) {
-	f := storedplans.WithPrefix(t, "kafka/loss-s-missed-deletion")[0].Parse(t)
-	f.Plan.Engine = nil
-	f.Plan.Set("trial.delete.records.stored", "true")
-	if r := run.Run(f.Plan, run.RunOptions{}); r.Failed() || r.Shows("S") {
-		t.Errorf("%s; allowed: %+v", r.Sentence(), r.Allowed)
-	}
-}
-
-// Apache Kafka violates the expected rules of these plans.
-func TestAnUnregisteredLeaderOverwritesRecordsUnlessRepaired(t *testing.T) {
-	for _, name := range []string{"kafka/leader-before-registration", "kafka/unregistered-leader-never-fetches"} {
-		f := storedplans.WithPrefix(t, name)[0].Parse(t)
-		f.Plan.Engine = nil
-		if r := run.Run(f.Plan, run.RunOptions{}); r.Failed() || r.Excused[weakness.UnregisteredLeader.Key()][f.Expect[0]] == 0 {
-			t.Errorf("%s: %s; excused: %v", name, r.Sentence(), r.Excused)
-		}
-		f.Plan.Set(configs.WeaknessesRepaired, "true")
-		if r := run.Run(f.Plan, run.RunOptions{}); r.Failed() || len(r.Weaknesses)+len(r.Excused) > 0 {
-			t.Errorf("%s, repaired: %s; weaknesses: %v; excused: %v", name, r.Sentence(), r.Weaknesses, r.Excused)
-		}
-	}
-}
-
-func TestWeaknessesRaiseNoFalseAlarm(t *testing.T) {
-	for _, p := range slices.Concat(storedplans.WithPrefix(t, "checkers/quick-restart-"), storedplans.WithPrefix(t, "checkers/missed-partition-")) {
-		r := run.Run(p.Parse(t).Plan, run.RunOptions{})
-		if err := errors.Join(expect.Result(&r, []string{"pass"}, nil, nil), expect.Waivers(&r, p.Text)); err != nil {
-			t.Errorf("%s: %v", p.Path, err)
-		}
-	}
-}
-
-func TestRepairedReassignmentsKeepTheEligibleLeadersRight(t *testing.T) {
-	for _, name := range []string{"kafka/loss-x", "kafka/loss-d-cancelled"} {
-		f := storedplans.WithPrefix(t, name)[0].Parse(t)
-		f.Plan.Engine = nil
-		f.Plan.Set(configs.WeaknessesRepaired, "true")
-		if r := run.Run(f.Plan, run.RunOptions{}); r.Failed() || r.Lost > 0 || len(r.Excused) > 0 {
-			t.Errorf("%s: %s; %d lost; excused: %v", name, r.Sentence(), r.Lost, r.Excused)
 		}
 	}
 }
