@@ -10,10 +10,7 @@ import (
 	"testing"
 )
 
-const (
-	root    = "../.."
-	acksAll = "`acks-all`, thousand records a second"
-)
+const root = "../.."
 
 func cell(t *testing.T, table, row, column string) string {
 	text, err := Cell(root, table, row, column)
@@ -38,11 +35,11 @@ func figures(t *testing.T) []string {
 	return []string{
 		fmt.Sprintf("under faults, in about %.0f CPU minutes", minutes("the README's first command")),
 		fmt.Sprintf("unit tests, in about %.0f CPU minutes", minutes("the README's second command")),
-		fmt.Sprintf("[%.1f times]", number(t, "throughput", acksAll, "Trial ÷ Kafka")),
+		independent("throughput against Kafka 4.4.0") + " as many records a second as Kafka 4.4.0",
 		independent("unsafe designs found") + " unsafe designs",
 		independent("application bugs found") + " application bugs",
 		independent("broker bugs found") + " broker bugs",
-		cell(t, "batch", "`simrun run`", "failing seeds, before any fix") + " fresh seeds",
+		independent("false alarms") + " fresh seeds",
 	}
 }
 
@@ -73,10 +70,6 @@ func TestTheReadmeHasTheFiguresOfTheEvidence(t *testing.T) {
 	}
 	for _, difference := range differences(string(readme), figures(t)) {
 		t.Error("README.md:", difference)
-	}
-	compared := regexp.MustCompile(`as\s+Kafka\s+([\d.]+\d)`).FindSubmatch(readme)
-	if compared == nil || number(t, "throughput", acksAll, "Kafka "+string(compared[1])) <= 0 {
-		t.Error("README.md must name the release of Kafka whose throughput was measured")
 	}
 }
 

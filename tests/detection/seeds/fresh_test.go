@@ -26,7 +26,7 @@ const batchSeeds = 125
 // A failure is a bug of the engine or a false alarm. Its plan belongs into seeds/, because the fix changes the fresh seeds.
 func TestFreshSeedsPass(t *testing.T) {
 	table := evidence.Table{Name: "fresh-seeds"}
-	table.Add("command", "first seed", "seeds without a failure", fmt.Sprintf("CPU seconds for %d seeds", batchSeeds))
+	table.Add("command", fmt.Sprintf("CPU seconds for %d seeds", batchSeeds))
 	first, complete := detect.FreshSeed(t), true
 	for _, c := range []struct {
 		mode, command string
@@ -47,7 +47,7 @@ func TestFreshSeedsPass(t *testing.T) {
 		for _, d := range times {
 			cpu += *d
 		}
-		table.Add("`simrun "+c.command+"`", first, c.batches*batchSeeds, fmt.Sprintf("%.0f", cpu.Seconds()/float64(c.batches)))
+		table.Add("`simrun "+c.command+"`", fmt.Sprintf("%.0f", cpu.Seconds()/float64(c.batches)))
 	}
 	if complete {
 		detect.Publish(t, table)

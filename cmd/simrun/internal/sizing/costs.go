@@ -10,7 +10,7 @@ type Costs struct {
 	Bound             bool    // they are an upper bound: the benchmark had no CPU times
 }
 
-// trialCosts were measured with batches of 16 and 128 KiB on three of Trial's brokers.
+// trialCosts were measured with batches of 16 and 128 KiB on three of Trial's brokers, on AMD EPYC.
 var trialCosts = Costs{PerBatch: 0.00032, PerByte: 3.2e-9, Replicas: 3}
 
 // perByte returns the seconds for a byte that a broker receives or sends. In the measurement each replica has received a batch,
