@@ -21,6 +21,8 @@ type Shares struct {
 	members  map[ShareConn][]shareMember // that have used a session on a connection
 	groups   []string
 	topics   []Subscription
+	received map[shareClient]receivedAssignment
+	late     map[shareMember][]clock.Instant // see LateHeartbeat
 	// served is called for each partition without an error in a response to ShareFetch. It may be nil.
 	served func(topic history.TopicID, partition int32)
 	moved  clock.Instant  // the latest delivery or confirmed acknowledgement, except renewals
@@ -150,6 +152,7 @@ func (s *Shares) heartbeat(_ ShareConn, e history.ShareEvent, request kmsg.Reque
 	}
 	return func(at clock.Instant, response kmsg.Response) {
 		resp := response.(*kmsg.ShareGroupHeartbeatResponse)
+		s.noteAssignment(&e, req, resp)
 		if resp.ErrorCode != 0 || resp.Assignment == nil {
 			return
 		}

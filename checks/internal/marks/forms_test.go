@@ -30,6 +30,7 @@ var forms = []form{
 	{"S: a crash before the checkpoint", "loss-s", []string{"group-starts-after-restored-records"}},
 	{"S: a crash before the request", "loss-s-crash-before-the-request", nil},
 	{"S: a follower misses the deletion", "loss-s-missed-deletion", nil},
+	{"S: an offset reset moves a member back to restored records", "loss-s-offset-reset", []string{"member-is-reset-to-restored-records"}},
 	{"S: a crash restores divergent records", "loss-s-divergent-after-a-crash", []string{
 		"divergent-records-below-the-log-start-return", "follower-yields-to-restored-records", "follower-of-a-leader-with-restored-records",
 	}},

@@ -9,6 +9,7 @@
 //     partitions (G3) until the marker arrives.
 //   - Restored records run to the end of the deleted records that reappeared. If they differ from the committed ones, an era
 //     ends for the log, linearizability and share group rules in that partition.
+//   - Inputs that a member repeats after an offset reset to restored records run from its new position to its old one.
 //   - A deleted partition only lets a consumer move back under L6.
 //   - Inputs of a recreated topic run to the highest offset that the group had reached when a member last reset its position, or
 //     last used an assignment from the deleted topic.

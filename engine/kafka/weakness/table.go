@@ -111,7 +111,7 @@ var table = []Row{
 		Helps:  "nothing; it ends when the leader gets the new metadata",
 	},
 	{
-		Kind: RestoredRecords, Case: "S", Excuses: []Excuse{in(Records, "G7 G10 L11 T1 T2 T3 T8 V6 W13 W17"), in(Outputs, "T8")}, Avoidable: true,
+		Kind: RestoredRecords, Case: "S", Excuses: []Excuse{in(Records, "G7 G10 L11 T1 T2 T3 T8 V6 W13 W17"), in(Outputs, "T8"), in(Inputs, "T1 T8")}, Avoidable: true,
 		Effect: "deleted records reappear after a crash or an election",
 		Helps:  "don't rely on DeleteRecords or retention to hide records from consumers",
 	},
@@ -127,9 +127,9 @@ var table = []Row{
 		Helps:  "set group.protocol=classic for exactly-once processing",
 	},
 	{
-		Kind: DelayedHeartbeat, Excuses: []Excuse{in(Group, "G3 V7 V18")}, Avoidable: true,
-		Effect: "in a KIP-848 group, a delayed heartbeat or join changes the assignment without its member noticing",
-		Helps:  "set group.protocol=classic, or restart a member whose lag grows",
+		Kind: DelayedHeartbeat, Excuses: []Excuse{in(Group, "G3 S9 V7 V18")}, Avoidable: true,
+		Effect: "in a KIP-848 group or a share group, a delayed heartbeat or join changes the assignment without its member noticing",
+		Helps:  "restart a member whose lag grows, or set group.protocol=classic in a consumer group",
 	},
 	{
 		Kind: LostRebalance, Excuses: []Excuse{in(Group, "G3 V7")}, Avoidable: true,

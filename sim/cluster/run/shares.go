@@ -14,6 +14,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/view"
+	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )
@@ -93,6 +94,7 @@ func (r *run) shareRun(due []all.ShareKey, withLogs bool) *all.Shares {
 		return nil
 	}
 	in := &all.Shares{Events: s.tap.Events(), Brokers: r.Plan.Brokers, Settings: s.settings, StateExpired: s.expired, Due: due, At: r.Now(), Logs: map[checks.Part]*all.ShareLog{}}
+	in.Missed = xslices.Filter(due, func(k all.ShareKey) bool { return s.tap.MissedAssignment(k.Group, k.Topic, k.Partition) })
 	if r.Other != nil {
 		in.Delay = otherEngineDelay
 	}

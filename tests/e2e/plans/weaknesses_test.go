@@ -88,8 +88,11 @@ func TestAnUnregisteredLeaderOverwritesRecordsUnlessRepaired(t *testing.T) {
 }
 
 func TestWeaknessesRaiseNoFalseAlarm(t *testing.T) {
-	for _, p := range slices.Concat(storedplans.WithPrefix(t, "checkers/quick-restart-"), storedplans.WithPrefix(t, "checkers/missed-partition-")) {
-		r := run.Run(p.Parse(t).Plan, run.RunOptions{})
+	with := func(prefix string) []storedplans.Plan { return storedplans.WithPrefix(t, prefix) }
+	for _, p := range slices.Concat(with("checkers/quick-restart-"), with("checkers/missed-partition-"), with("kafka/delayed-share-heartbeat")) {
+		f := p.Parse(t)
+		f.Plan.Engine = nil
+		r := run.Run(f.Plan, run.RunOptions{})
 		if err := errors.Join(expect.Result(&r, []string{"pass"}, nil, nil), expect.Waivers(&r, p.Text)); err != nil {
 			t.Errorf("%s: %v", p.Path, err)
 		}

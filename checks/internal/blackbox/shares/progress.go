@@ -91,7 +91,8 @@ func (p *partition) unfinished() (offsets []int64) {
 func (p *partition) checkProgress() {
 	p.progress.Evaluated++
 	left := p.unfinished()
-	if len(left) == 0 {
+	// Unfinished ignores Missed, because the next heartbeat may still assign the partition.
+	if len(left) == 0 || slices.Contains(p.Missed, p.Key) && p.findings.Excuse(weakness.DelayedHeartbeat, "S9") {
 		return
 	}
 	var events []*event

@@ -33,6 +33,8 @@ type Run struct {
 	// Due are the share partitions whose records must be final at the time At.
 	Due []Key
 	At  clock.Instant
+	// Missed are the share partitions whose owner may not know of them, because its heartbeat was delayed.
+	Missed []Key
 }
 
 // Key identifies a share partition.

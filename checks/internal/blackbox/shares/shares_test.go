@@ -75,6 +75,8 @@ func TestRules(t *testing.T) {
 		{"a read lacks a write", "S5 S9", func(s *script) { s.begin(); s.acquire("a", 1); s.accept("a"); s.read(0) }},
 		{"after retention", "", func(s *script) { s.begin(); s.acquire("a", 1); s.accept("a"); s.read(0); s.StateExpired = true }},
 		{"never delivered", "S9", func(s *script) { s.begin() }},
+		{"a missed assignment", "", func(s *script) { s.begin(); s.Missed = s.Due }},
+		{"a missed assignment in another group", "S9", func(s *script) { s.begin(); s.Missed = []Key{{"h", part}} }},
 		{"a late deletion", "", func(s *script) { s.initialize(0); s.ask(); s.initialize(0); s.remove(); s.read(absent) }},
 		{"no initialization after a deletion", "S9", func(s *script) { s.initialize(0); s.ask(); s.remove(); s.read(absent) }},
 		{"no state without a deletion", "S9", func(s *script) { s.initialize(0); s.read(absent) }},

@@ -219,7 +219,7 @@ func (c *checker) onEvent(e *history.Event) {
 	case history.DumpEnd, history.CommittedDumpEnd:
 		c.onDumpEnd(e)
 	case history.DeleteInvoked:
-		c.parts[c.part(e)].complete = false
+		c.onDelete(e)
 	case history.Assigned, history.CommitInvoked, history.CommitDone, history.GroupOffset:
 		c.onGroup(e)
 	}

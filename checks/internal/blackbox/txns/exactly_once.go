@@ -8,6 +8,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/internal/marks"
+	"trial/engine/kafka/weakness"
 )
 
 type groupInputKey struct{ group, part int32 }
@@ -90,6 +91,15 @@ func (c *checker) skip(e *history.Event, offsets checks.Range) {
 	own.Group = c.inputs[assigned].group
 	i := c.groupInput(&own)
 	c.inputs[i].skipped = append(c.inputs[i].skipped, offsets)
+}
+
+// rewind marks the inputs that a group processes again because deleted records have reappeared (case S). For example, a
+// fetch at offset 65 is out of range, since the log starts at 68. The next leader has missed that deletion, and resets the
+// member to 27. The mark includes the old position, which the group may have committed.
+func (c *checker) rewind(e *history.Event, from int64) {
+	if assigned, isMember := c.inputOfSession[e.Session]; isMember {
+		c.marks.Add(marks.Kind{Weakness: weakness.RestoredRecords, Scope: weakness.Inputs}, c.inputs[assigned].group, c.parts[c.part(e)].key, e.Offset, from)
+	}
 }
 
 func (f *groupInput) wasSkipped(offset int64) bool {

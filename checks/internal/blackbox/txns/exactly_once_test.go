@@ -99,6 +99,18 @@ func takeAfterReset(h *H, why string) {
 	w.end(2)
 }
 
+// takeAfterRewind processes x and y, and after DeleteRecords and an offset reset one of them again.
+func takeAfterRewind(h *H, deleteTo, resetTo int64, again history.RecordID) {
+	w := newWorker(h)
+	w.Deliver(1, 0, x, 0)
+	w.Deliver(1, 1, y, 0)
+	w.take(true, history.OK, 2, true, x, y)
+	w.RequestDelete(deleteTo)
+	w.Position(1, resetTo, history.WhyReset)
+	w.take(true, history.OK, w.at[again]+1, true, again)
+	w.end(w.at[again] + 1)
+}
+
 func TestExactlyOnce(t *testing.T) {
 	for _, s := range []testCase{
 		{name: "one after the other", events: func(h *H) {
@@ -139,6 +151,10 @@ func TestExactlyOnce(t *testing.T) {
 		{name: "processed twice, because an administrator has deleted the offset", events: func(h *H) { takeAgain(h, history.Info, -1) }},
 		{name: "processed twice, but the change of the administrator was rejected", want: "T8", events: func(h *H) { takeAgain(h, history.Fail, 0) }},
 		{name: "processed twice, but the administrator has set a higher offset", want: "T8", events: func(h *H) { takeAgain(h, history.OK, 1) }},
+		{name: "processed twice after a reset to restored records", events: func(h *H) { takeAfterRewind(h, 3, 0, x) }},
+		{name: "processed twice after a deletion up to the high watermark", events: func(h *H) { takeAfterRewind(h, -1, 0, x) }},
+		{name: "processed twice below the offset of the reset", want: "T8", events: func(h *H) { takeAfterRewind(h, 3, 1, x) }},
+		{name: "processed twice after a reset from a position that wasn't deleted", want: "T8", events: func(h *H) { takeAfterRewind(h, 2, 0, y) }},
 		{name: "processed twice after an allowed loss", ends: []checks.EraEnd{{Part: offsets, Epoch: 1}}, events: takeTwice},
 		{name: "processed twice, because it is in the log twice", events: func(h *H) {
 			w := newWorker(h)

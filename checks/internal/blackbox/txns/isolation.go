@@ -77,6 +77,9 @@ func (c *checker) onPositioned(e *history.Event) {
 	if (e.Why == history.WhyReset || e.Why == history.WhyPolicy) && !c.parts[pi].complete {
 		c.skip(e, checks.Range{To: e.Offset}) // the log started here, at least on that leader
 	}
+	if at := c.cursor(e.Session); e.Why == history.WhyReset && at.part == pi+1 && e.Offset < at.next && at.next < c.parts[pi].deletable {
+		c.rewind(e, at.next)
+	}
 	*c.cursor(e.Session) = cursor{pi + 1, e.Offset}
 	if e.Why == history.WhyRecreated && c.findings.Excuse(weakness.DeletedTopic, "T3") {
 		*c.cursor(e.Session) = cursor{} // the position need not exist in the new topic

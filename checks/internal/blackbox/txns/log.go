@@ -1,6 +1,8 @@
 package txns
 
 import (
+	"math"
+
 	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/internal/marks"
@@ -16,6 +18,8 @@ type part struct {
 	// complete: neither retention nor compaction nor DeleteRecords removes records. So a record that is
 	// in one final read but not in the other was not visible to that reader.
 	complete bool
+	// deletable is the offset below which retention or DeleteRecords may have deleted records so far.
+	deletable int64
 	// compacted: each replica removes other records, so rule L6 checks what consumers skip.
 	compacted bool
 	shared    bool // the partition has transactional records
@@ -56,9 +60,20 @@ func (c *checker) part(e *history.Event) int32 {
 			ended:    checks.EndedFrom(marks.Losses(c.a), func(p checks.Part) bool { return p == key }),
 			complete: !t.Compacted && !t.Retention.BySize && !t.Removed, compacted: t.Compacted,
 		})
+		if t.Retention.Any() {
+			c.parts[i].deletable = math.MaxInt64
+		}
 	}
 	c.latest = i
 	return i
+}
+
+func (c *checker) onDelete(e *history.Event) {
+	p := &c.parts[c.part(e)]
+	p.complete, p.deletable = false, max(p.deletable, e.Offset)
+	if e.Offset < 0 { // up to the high watermark
+		p.deletable = math.MaxInt64
+	}
 }
 
 func (c *checker) onSend(e *history.Event) {
