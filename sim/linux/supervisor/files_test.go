@@ -13,15 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-func TestFilesBehaveAsOnLinux(t *testing.T) {
-	sameAsLinux(t, "names", "permissions", "descriptors", "host files", "contents", "attributes", "copies", "proc")
-}
-
-func TestPipesLocksAndInotifyBehaveAsOnLinux(t *testing.T) {
-	sameAsLinux(t, "pipes", "named pipes", "sigio", "locks", "inotify")
-}
-
-var _ = addGuests(map[string]func(){"fill": fillGuest, "durable": durableGuest})
+var _ = addGuests(map[string]func(){"fill": fillGuest, "durable": durableGuest, "syncs": syncsGuest})
 
 // fillGuest uses the space of its machine in the way that its argument names.
 func fillGuest() {
@@ -148,6 +140,29 @@ func TestEachKindOfSyncKeepsANewFile(t *testing.T) {
 	}
 }
 
+func syncsGuest() {
+	write := func(fd int, text string) error { return errorOf(unix.Write(fd, []byte(text))) }
+	const create = unix.O_CREAT | unix.O_RDWR
+	f := openFile("data/f", create)
+	must(write(f, "a"), write(f, "b"), unix.Fsync(f), write(openFile("data/g", create|unix.O_SYNC), "cd"))
+	other := openFile("not-on-a-volume", create)
+	must(write(other, "a"), unix.Fsync(other))
+}
+
+func TestASyncOfAVolumeIsCountedAndTold(t *testing.T) {
+	l := newLab(t, Config{Seed: 1}, newDir(t))
+	defer l.Close()
+	var unsynced []int
+	l.m.cfg.AtSync = func(bool) bool {
+		unsynced = append(unsynced, len(l.m.journal.files))
+		return true
+	}
+	l.run("syncs")
+	if use := l.m.VolumeUse(); use != (VolumeUse{Writes: 3, Syncs: 2}) || !slices.Equal(unsynced, []int{1, 0, 1, 0}) {
+		t.Errorf("%+v, and %v files were not durable", use, unsynced)
+	}
+}
+
 // newVolume returns a machine without processes, and a function that makes a durable file in its volume.
 func newVolume(t *testing.T, seed uint64) (*lab, func(name string, size int) found) {
 	l := newLab(t, Config{Seed: seed}, "/lab")
@@ -230,16 +245,5 @@ func TestALongLineOfOutputIsSplit(t *testing.T) {
 	c.close()
 	if want := []int{1, 0, longestLine, longestLine, 1}; !slices.Equal(sizes, want) {
 		t.Errorf("lines of %v bytes, want %v", sizes, want)
-	}
-}
-
-func TestAGivenFileCanBeReplaced(t *testing.T) {
-	l := newLab(t, Config{}, newDir(t))
-	defer l.Close()
-	files := map[string][]byte{"/given/config": nil}
-	l.m = l.NewMachine(MachineConfig{Files: files})
-	files["/given/config"] = []byte("later")
-	if got := l.run("list", "/given"); !strings.Contains(got, "later") {
-		t.Error(got)
 	}
 }

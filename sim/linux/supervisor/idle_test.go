@@ -131,22 +131,3 @@ func TestProgressEndsTheDelayOfALoop(t *testing.T) {
 		t.Errorf("ready %v, %+v", th.isReady, th.debt)
 	}
 }
-
-func TestEmptyLoopsOfAShellLetTheTimePass(t *testing.T) {
-	for name, loop := range map[string]string{"without calls": "while :; do :; done", "with calls without time": "while [ ! -f /none ]; do :; done"} {
-		l := newLab(t, Config{Shortcuts: true, Patience: time.Minute}, newDir(t))
-		l.m.cfg.Leeway = func() Leeway { return Leeway{Late: 4 * time.Second} }
-		_, err := l.m.Start(Command{Args: []string{"/bin/dash", "-c", loop}, Dir: l.dir})
-		for steps := 0; err == nil && l.Now() < 5*time.Minute; steps++ {
-			l.AdvanceTo(l.Next())
-			err = l.Step()
-			if steps > 3000 {
-				t.Fatalf("%s: the time is %v", name, l.Now())
-			}
-		}
-		if err != nil {
-			t.Errorf("%s: %v", name, err)
-		}
-		l.Close()
-	}
-}

@@ -8,12 +8,7 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
-
-	"trial/sim/linux/supervisor/internal/rdtsc"
 )
-
-// loaderDir has the loader of programs, and ownLoaderDir is another name of the same length.
-const loaderDir, ownLoaderDir = "/lib64/", "/own64/"
 
 // likeLibc returns a function that makes a system call with the instructions of a C library.
 func likeLibc(nr uint32, load string) func(a, b, c, d, e uintptr) int {
@@ -59,38 +54,4 @@ func TestOnlyKnownCodeGetsAShortcut(t *testing.T) {
 			t.Errorf("% x: %v", code, got)
 		}
 	}
-}
-
-// counterGuest reads the time stamp counter by a function that the supervisor shortens, and by one that it must trap each time.
-func counterGuest() {
-	for _, after := range []string{paddings[0], "\x31\xc0"} {
-		code := ok(unix.Mmap(-1, 0, pageSize, unix.PROT_READ|unix.PROT_WRITE|unix.PROT_EXEC, unix.MAP_PRIVATE|unix.MAP_ANON))
-		copy(code, rdtsc.Function+after)
-		closure := new(&code[0])
-		read := *(*func() uint64)(unsafe.Pointer(&closure))
-		first := read()
-		time.Sleep(time.Millisecond)
-		fmt.Println("the counter runs:", first > 0 && read()-first > 100_000)
-	}
-}
-
-var _ = addGuests(map[string]func(){"old calls": oldCallsGuest})
-
-func TestTheCallsOfThisProcessorAreAsOnLinux(t *testing.T) { sameAsLinux(t, "old calls") }
-
-func oldCallsGuest() {
-	const bad = 8
-	dot := addressOf(&[2]byte{'.'})
-	fmt.Println(rawCall(unix.SYS_STAT, dot, 0), rawCall(unix.SYS_STAT, dot, bad), rawCall(unix.SYS_OPEN, bad), rawCall(unix.SYS_MKDIR, 0), rawCall(unix.SYS_PIPE, bad))
-	sayRaw("a negative count", unix.SYS_SELECT, ^uintptr(0))
-	sayRaw("a negative time", unix.SYS_SELECT, 0, 0, 0, 0, scratchMemory(words(1<<63, 0)))
-	sayRaw("too many files", unix.SYS_POLL, scratchMemory(nil), 1<<31-1, 0)
-	sayRaw("a bad list", unix.SYS_POLL, bad, 1, 0)
-	sayRaw("no room", unix.SYS_EPOLL_WAIT, uintptr(ok(unix.EpollCreate1(0))), scratchMemory(nil), 0, 0)
-	sayRaw("size 0", unix.SYS_EPOLL_CREATE, 0)
-	id, _, _ := unix.RawSyscall(unix.SYS_FORK, 0, 0, 0)
-	if id == 0 {
-		_, _, _ = unix.RawSyscall(unix.SYS_EXIT_GROUP, 7, 0, 0)
-	}
-	fmt.Println("a fork ends with", waitStatus(int(id), 0).ExitStatus())
 }

@@ -13,9 +13,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// loaderDir has the loader of programs, and ownLoaderDir is another name of the same length.
-const loaderDir, ownLoaderDir = "/lib/", "/own/"
-
 var _ = addGuests(map[string]func(){"processor": processorGuest, "exclusive": exclusiveGuest, "hidden register": hiddenRegisterGuest})
 
 type function = func(a, b, c, d, e uintptr) int
@@ -66,12 +63,6 @@ func evaluate(code uint32, x0 uintptr) int {
 	a := &assembler{}
 	a.op(code)
 	return a.function(0)(x0, 0, 0, 0, 0)
-}
-
-func counterGuest() {
-	first := evaluate(mrsCounter, 0)
-	time.Sleep(2 * time.Millisecond)
-	fmt.Println("the counter runs:", first > 0 && evaluate(mrsCounter, 0)-first > evaluate(mrsFrequency, 0)/1000)
 }
 
 // processorGuest prints what could come from the hardware: on a new thread, and once more after an execve.
@@ -143,7 +134,7 @@ func TestExclusiveStoresSucceedInSingleSteps(t *testing.T) {
 
 // hiddenRegisterGuest keeps a value in x7 during a call that the kernel executes, and during one that it skips.
 func hiddenRegisterGuest() {
-	page := uintptr(unsafe.Pointer(&mapPage(-1, unix.MAP_SHARED|unix.MAP_ANON)[0]))
+	page := uintptr(unsafe.Pointer(&ok(unix.Mmap(-1, 0, pageSize, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED|unix.MAP_ANON))[0]))
 	a := &assembler{}
 	a.op(0xd28009a7) // mov x7, #77
 	a.syscall(unix.SYS_MSYNC)

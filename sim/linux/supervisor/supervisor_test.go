@@ -1,21 +1,17 @@
 //go:build linux && (amd64 || arm64)
 
+// tests/e2e/supervisor has the tests that run programs and need no private name.
+
 package supervisor
 
 import (
-	"bufio"
 	"errors"
-	"net"
 	"net/netip"
 	"os"
-	"path/filepath"
-	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
 )
 
@@ -26,7 +22,7 @@ type noNetwork struct{}
 func (noNetwork) Dial(_, _ netip.AddrPort, _ Peer) Conn          { return nil }
 func (noNetwork) Listen(uint16, func(Conn, netip.AddrPort) Peer) {}
 
-// lab is a supervisor with one machine, whose working directory has the files old/a and old/b.
+// lab is a supervisor with one machine.
 type lab struct {
 	*Supervisor
 	t   *testing.T
@@ -34,23 +30,11 @@ type lab struct {
 	dir string
 }
 
-func newDir(t *testing.T) string {
-	dir := ok(os.MkdirTemp("", "lab")) // the path of a Unix socket must be short
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	if err := errors.Join(os.Mkdir(dir+"/old", 0o755), os.WriteFile(dir+"/old/a", []byte("aaa"), 0o644), os.WriteFile(dir+"/old/b", []byte("b"), 0o644)); err != nil {
-		t.Fatal(err)
-	}
-	return dir
-}
-
-func newLab(t *testing.T, cfg Config, dir string) *lab { return newLimitedLab(t, cfg, dir, 0) }
-
-func newLimitedLab(t *testing.T, cfg Config, dir string, memory int64) *lab {
+func newLab(t *testing.T, cfg Config, dir string) *lab {
 	cfg.Epoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	s := ok(New(cfg))
 	go s.Watch()
-	m := s.NewMachine(MachineConfig{Name: "m", IP: netip.MustParseAddr("10.0.0.1"), Net: noNetwork{}, Hosts: func() string { return "" }, Volumes: []string{dir + "/data"},
-		MemoryLimit: memory})
+	m := s.NewMachine(MachineConfig{Name: "m", IP: netip.MustParseAddr("10.0.0.1"), Net: noNetwork{}, Hosts: func() string { return "" }, Volumes: []string{dir + "/data"}})
 	return &lab{s, t, m, dir}
 }
 
@@ -80,192 +64,9 @@ func (l *lab) run(args ...string) string {
 	return output
 }
 
-// sameAsLinux runs guests with and without the supervisor. They must print the same.
-func sameAsLinux(t *testing.T, guests ...string) {
-	for _, guest := range guests {
-		t.Run(guest, func(t *testing.T) {
-			native := self(guest)
-			native.Dir = newDir(t)
-			// Go preempts with SIGURG, which would end calls with a timeout by EINTR.
-			native.Env = append(native.Environ(), "GODEBUG=asyncpreemptoff=1")
-			_ = os.Mkdir(native.Dir+"/data", 0o755) // the volume of the machine
-			want, err := native.CombinedOutput()
-			if err != nil || len(want) == 0 {
-				t.Fatalf("%v\n%s", err, want)
-			}
-			l := newLab(t, Config{Seed: 1}, newDir(t))
-			defer l.Close()
-			if diff := cmp.Diff(string(want), l.run(guest)); diff != "" {
-				t.Errorf("-Linux +supervisor\n%s", diff)
-			}
-		})
-	}
-}
-
-func TestProgramsSeeWhatLinuxShowsThem(t *testing.T) {
-	sameAsLinux(t, "files", "tcp", "unix", "processes", "signals", "shared")
-}
-
-func TestTimeIsVirtual(t *testing.T) {
-	l := newLab(t, Config{}, newDir(t))
-	defer l.Close()
-	if got, want := l.run("clock"), "2026-01-01 1h0m1s 1 1000 m\n"; got != want {
-		t.Errorf("%q, want %q", got, want)
-	}
-}
-
-func TestASeedGivesOneRun(t *testing.T) {
-	dir, outputs := newDir(t), map[string]bool{}
-	for seed := range uint64(3) {
-		run := func() (string, uint64) {
-			l := newLab(t, Config{Seed: seed}, dir)
-			defer l.Close()
-			return l.run("threads") + l.run("spin"), l.Hash()
-		}
-		first, hash := run()
-		if second, other := run(); first != second || hash != other {
-			t.Errorf("seed %d: %x %s, and then %x %s", seed, hash, first, other, second)
-		}
-		outputs[first[:80]] = true
-	}
-	if len(outputs) < 2 {
-		t.Errorf("all seeds have the same order of threads: %v", outputs)
-	}
-}
-
-func TestTheHostIsNotChangedOrReached(t *testing.T) {
-	dir := newDir(t)
-	tcp, unix := ok(net.Listen("tcp", "127.0.0.1:0")), ok(net.Listen("unix", dir+"/socket"))
-	defer tcp.Close()
-	defer unix.Close()
-	other := filepath.Join(newDir(t), "old", "a")
-	l := newLab(t, Config{}, dir)
-	defer l.Close()
-	want := "write: <nil>\nchmod: <nil>\ndial: connection refused\ndial: network is unreachable\ndial: no such file or directory\nlookup fails: true\n"
-	if got := l.run("escape", tcp.Addr().String(), other); got != want {
-		t.Errorf("%q, want %q", got, want)
-	}
-	list := self("list", ".", "old")
-	list.Dir = dir
-	want = "./old d--------- \"\"\n./socket S--------- \"\"\nold/a ---------- \"aaa\"\nold/b ---------- \"b\"\n"
-	if got := string(ok(list.Output())); got != want || ok(os.Stat(other)).Mode() != 0o644 {
-		t.Errorf("the host has %q, want %q", got, want)
-	}
-	if refused := l.Refused(); len(refused) != 2 || !strings.Contains(refused[0], "192.0.2.1:80") || !strings.Contains(refused[1], "no-such-machine") {
-		t.Errorf("refused: %q", refused)
-	}
-}
-
-func TestOnlyVolumesSurviveAKill(t *testing.T) {
-	l := newLab(t, Config{}, newDir(t))
-	defer l.Close()
-	l.run("write", "0s")
-	if lost := l.m.Kill(); !slices.Equal(lost, []string{l.dir + "/scratch"}) {
-		t.Errorf("lost: %q", lost)
-	}
-	got := l.run("list", ".", "data")
-	if strings.Contains(got, "scratch") || !strings.Contains(got, `"old+more"`) || strings.Count(got, `"new"`) != 2 {
-		t.Errorf("after a kill:\n%s", got)
-	}
-}
-
-func TestAPowerFailureLosesOnlyWhatWasNotSynced(t *testing.T) {
-	dir := newDir(t)
-	after := func(seed uint64, wait string) string {
-		l := newLab(t, Config{Seed: seed}, dir)
-		defer l.Close()
-		l.run("write", wait)
-		l.m.PowerFail()
-		return l.run("list", "data")
-	}
-	all, withoutEntry := "", 0
-	for seed := range uint64(30) {
-		got := after(seed, "0s")
-		if all += got; !strings.Contains(got, "created") {
-			withoutEntry++
-		}
-		if !strings.Contains(got, `synced ---------- "old`) || strings.Count(got, "\n") < 3 {
-			t.Errorf("seed %d has lost what was synced:\n%s", seed, got)
-		}
-	}
-	for _, want := range []string{`synced ---------- "old"`, `synced ---------- "old+more"`, `overwritten ---------- "old"`, `overwritten ---------- "new"`,
-		`mapped ---------- "old"`, `mapped ---------- "new"`, "created"} {
-		if !strings.Contains(all, want) || withoutEntry == 0 {
-			t.Errorf("no seed has %s, or none lacks the new file:\n%s", want, all)
-		}
-	}
-	for seed := range uint64(3) {
-		if got := after(seed, "31s"); !strings.Contains(got, `"old+more"`) || strings.Count(got, `"new"`) != 2 || !strings.Contains(got, "created") {
-			t.Errorf("data that Linux has written back is lost:\n%s", got)
-		}
-	}
-}
-
-func TestAStuckProgramIsNamed(t *testing.T) {
-	for guest, want := range map[string]string{
-		"count": "has computed for 200ms without a system call, in " + ok(os.Executable()),
-	} {
-		l := newLab(t, Config{Patience: 200 * time.Millisecond}, newDir(t))
-		_, err := l.try(guest)
-		if stuck := new(*StuckError); !errors.As(err, stuck) || !strings.Contains(err.Error(), want) || !strings.HasPrefix(err.Error(), "m: thread 100 ") {
-			t.Errorf("%s: %v, want %q", guest, err, want)
-		}
-		l.Close()
-	}
-}
-
-func TestALongSpinLetsOtherThreadsRun(t *testing.T) {
-	l := newLab(t, Config{}, newDir(t))
-	defer l.Close()
-	if got := l.run("long spin"); got != "done\n" {
-		t.Errorf("%q", got)
-	}
-}
-
-func TestAStallDelaysOneThread(t *testing.T) {
-	l := newLab(t, Config{}, newDir(t))
-	defer l.Close()
-	stalled := ""
-	l.m.Stall(1, time.Minute, func(thread string) { stalled = thread })
-	if l.run("list"); stalled == "" || l.Now() < time.Minute {
-		t.Errorf("thread %q, end at %v", stalled, l.Now())
-	}
-}
-
-func TestTheLastLineOfAThreadThatExitedIsKnown(t *testing.T) {
-	l := newLab(t, Config{}, newDir(t))
-	defer l.Close()
-	printed, ended := map[string]time.Duration{}, false
-	ok(l.m.Start(Command{Args: self("last-words").Args, Dir: l.dir, Exited: func(Status) { ended = true },
-		Output: func(_ int, line string) { printed[line] = l.Now() }}))
-	for !ended {
-		l.AdvanceTo(l.Next())
-		if err := l.Step(); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if len(printed) != 2 || l.m.ThreadExit(printed["gives up"]) == 0 || l.m.ThreadExit(printed["still runs"]) != 0 {
-		t.Errorf("it printed %v, and threads exited after %v", printed, l.m.threadExits)
-	}
-}
-
-func TestNoProgramOutlivesAKilledSupervisor(t *testing.T) {
-	cmd := self("supervise")
-	out := ok(cmd.StdoutPipe())
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	id := ok(strconv.Atoi(strings.TrimSpace(ok(bufio.NewReader(out).ReadString('\n')))))
-	_, _ = cmd.Process.Kill(), cmd.Wait()
-	awaitEnd(t, id)
-}
-
-func awaitEnd(t *testing.T, id int) {
-	for range 500 {
-		if stat := threadStat(id); len(stat) == 0 || stat[0] == "Z" {
-			return
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	t.Errorf("process %d still runs", id)
+// newDir returns a directory with the file old/a.
+func newDir(t *testing.T) string {
+	dir := t.TempDir()
+	must(os.Mkdir(dir+"/old", 0o755), os.WriteFile(dir+"/old/a", []byte("aaa"), 0o644))
+	return dir
 }

@@ -3,6 +3,7 @@
 package supervisor
 
 import (
+	"path"
 	"strings"
 	"testing"
 
@@ -34,4 +35,14 @@ func TestDebiansWrapperIsSkippedOnlyIfItHasNoChoice(t *testing.T) {
 			t.Errorf("%+v: %q", x, got.Args)
 		}
 	}
+}
+
+func (dir *RootFile) add(name string, f *RootFile) {
+	for part := range strings.FieldsFuncSeq(path.Dir(name), func(r rune) bool { return r == '/' }) {
+		if dir.Entries[part] == nil {
+			dir.Entries[part] = &RootFile{Mode: unix.S_IFDIR | 0o755, Entries: map[string]*RootFile{}}
+		}
+		dir = dir.Entries[part]
+	}
+	dir.Entries[path.Base(name)] = f
 }

@@ -6,6 +6,7 @@ try() { simrun try --in orders --out invoices --patience 5m "$@"; }
 check_supervisor() {
   cd sim/linux/supervisor
   supervisor.test -test.timeout 30m
+  guests.test -test.timeout 30m
 }
 
 check_hardware() {

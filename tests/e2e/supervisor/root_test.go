@@ -1,8 +1,9 @@
 //go:build linux && (amd64 || arm64)
 
-package supervisor
+package supervisor_test
 
 import (
+	"net/url"
 	"os"
 	"os/exec"
 	"path"
@@ -15,12 +16,14 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"trial/sim/linux/supervisor"
 )
 
-func (dir *RootFile) add(name string, f *RootFile) {
+func addFile(dir *supervisor.RootFile, name string, f *supervisor.RootFile) {
 	for part := range strings.FieldsFuncSeq(path.Dir(name), func(r rune) bool { return r == '/' }) {
 		if dir.Entries[part] == nil {
-			dir.Entries[part] = &RootFile{Mode: unix.S_IFDIR | 0o755, Entries: map[string]*RootFile{}}
+			dir.Entries[part] = &supervisor.RootFile{Mode: unix.S_IFDIR | 0o755, Entries: map[string]*supervisor.RootFile{}}
 		}
 		dir = dir.Entries[part]
 	}
@@ -28,12 +31,12 @@ func (dir *RootFile) add(name string, f *RootFile) {
 }
 
 // newRoot returns an image with copies of some programs of the host. They have paths and a loader that the host does not have.
-func newRoot(t *testing.T) *Root {
-	cache, files := ok(filepath.EvalSymlinks(t.TempDir())), &RootFile{Mode: unix.S_IFDIR | 0o755, Entries: map[string]*RootFile{}}
+func newRoot(t *testing.T) *supervisor.Root {
+	cache, files := ok(filepath.EvalSymlinks(t.TempDir())), &supervisor.RootFile{Mode: unix.S_IFDIR | 0o755, Entries: map[string]*supervisor.RootFile{}}
 	add := func(name string, mode uint32, text string) {
-		host := path.Join(cache, decimal(numberOf(name)))
+		host := path.Join(cache, url.PathEscape(name))
 		ok(0, os.WriteFile(host, []byte(text), 0o700))
-		files.add(name, &RootFile{Mode: unix.S_IFREG | mode, GID: 7, Size: int64(len(text)), Content: host})
+		addFile(files, name, &supervisor.RootFile{Mode: unix.S_IFREG | mode, GID: 7, Size: int64(len(text)), Content: host})
 	}
 	moveLoader := strings.NewReplacer(loaderDir+"ld-", ownLoaderDir+"ld-").Replace
 	var programs []string
@@ -52,29 +55,28 @@ func newRoot(t *testing.T) *Root {
 	add("/etc/passwd", 0o644, "root:x:0:0::/:\ndb:x:70:71::/:\n")
 	add("/secret", 0o640, "secret\n")
 	add("/app/modules/m", 0o644, "module\n")
-	files.add("/up", &RootFile{Mode: unix.S_IFLNK | 0o777, Target: "../../.."})
-	return &Root{Files: files, Mounts: []Mount{{newDir(t) + "/old", "/app"}}}
+	addFile(files, "/up", &supervisor.RootFile{Mode: unix.S_IFLNK | 0o777, Target: "../../.."})
+	return &supervisor.Root{Files: files, Mounts: []supervisor.Mount{{Source: newDir(t) + "/old", Target: "/app"}}}
 }
 
 // container is a lab whose machine has a Root.
 type container struct {
 	*lab
-	p      *Process
+	p      *supervisor.Process
 	output string
+	ended  bool
 }
 
-func newContainer(t *testing.T, root *Root, b *Branch) *container {
-	l := newLab(t, Config{Seed: 1, Shortcuts: true, Branch: b}, "/none")
-	cfg := l.m.cfg
-	cfg.Root, cfg.Volumes = root, []string{"/app/modules"}
-	l.m = l.NewMachine(cfg)
-	return &container{lab: l}
+func newContainer(t *testing.T, root *supervisor.Root, b *supervisor.Branch, changes ...func(*supervisor.MachineConfig)) *container {
+	inRoot := func(m *supervisor.MachineConfig) { m.Root, m.Volumes = root, []string{"/app/modules"} }
+	return &container{lab: newLab(t, supervisor.Config{Seed: 1, Shortcuts: true, Branch: b}, "/none", append(changes, inRoot)...)}
 }
 
 func (c *container) start(args ...string) (err error) {
 	c.m.Kill()
-	c.output = ""
-	c.p, err = c.m.Start(Command{Args: args, Env: []string{"PATH=/own"}, Dir: "/", Output: func(_ int, line string) { c.output += line + "|" }})
+	c.output, c.ended = "", false
+	c.p, err = c.m.Start(supervisor.Command{Args: args, Env: []string{"PATH=/own"}, Dir: "/",
+		Output: func(_ int, line string) { c.output += line + "|" }, Exited: func(supervisor.Status) { c.ended = true }})
 	return err
 }
 
@@ -122,7 +124,10 @@ func TestAMachineRunsAnImage(t *testing.T) {
 
 func TestAContainerHasItsTextsAtEachStart(t *testing.T) {
 	root := newRoot(t)
-	root.Texts = []Text{{"/run/secrets/a", "sesame\n", 0o400, 70, 71}, {"/app/modules/run", "#!/own/sh\necho ran", 0o555, 0, 0}}
+	root.Texts = []supervisor.Text{
+		{Target: "/run/secrets/a", Content: "sesame\n", Mode: 0o400, UID: 70, GID: 71},
+		{Target: "/app/modules/run", Content: "#!/own/sh\necho ran", Mode: 0o555},
+	}
 	c := newContainer(t, root, nil)
 	defer c.Close()
 	for range 2 {
@@ -136,11 +141,10 @@ func TestAContainerHasItsTextsAtEachStart(t *testing.T) {
 
 func TestAContainerHasItsTmpfsAndHostname(t *testing.T) {
 	root := newRoot(t)
-	root.Tmpfs = []Tmpfs{{Target: "/new/open", Mode: 0o1777}, {Target: "/app", Mode: 0o700, UID: 70}, {Target: "/app/modules/cache", Mode: 0o755}}
+	root.Tmpfs = []supervisor.Tmpfs{{Target: "/new/open", Mode: 0o1777}, {Target: "/app", Mode: 0o700, UID: 70}, {Target: "/app/modules/cache", Mode: 0o755}}
 	root.Mounts[0].Target = "/app/mounted"
-	c := newContainer(t, root, nil)
+	c := newContainer(t, root, nil, func(m *supervisor.MachineConfig) { m.Hostname = "worker7" })
 	defer c.Close()
-	c.m.cfg.Hostname = "worker7"
 	for _, x := range [][2]string{
 		{"stat -c '%a %u' /app; stat -f -c %T /app /app/modules /app/modules/cache; cat /app/mounted/b", "700 70|tmpfs|ext2/ext3|tmpfs|b|"},
 		{"setpriv --reuid 5 sh -c 'echo 1 >/new/open/a; echo >/app/a'; cat /new/open/a /app/a", "1|"},
@@ -171,14 +175,14 @@ func TestProcess1GetsOnlySignalsThatItHandles(t *testing.T) {
 		c.pass(5 * time.Second)
 		c.p.SignalService(syscall.SIGTERM)
 		c.pass(5 * time.Second)
-		if c.p.ended != x.ends {
-			t.Errorf("%+v: %v %s", x, c.p.ended, c.output)
+		if c.ended != x.ends {
+			t.Errorf("%+v: %v %s", x, c.ended, c.output)
 		}
 	}
 }
 
 func TestAnImageRunsAlikeFromAnyCacheAndInABranch(t *testing.T) {
-	play := func(root *Root, b *Branch) ending {
+	play := func(root *supervisor.Root, b *supervisor.Branch) ending {
 		c := newContainer(t, root, b)
 		defer c.Close()
 		ok(0, c.start("sh", "-c", "script; ls -li /own /app; exec 3</secret; sleep 20; cat /proc/self/maps - <&3"))
@@ -192,11 +196,11 @@ func TestAnImageRunsAlikeFromAnyCacheAndInABranch(t *testing.T) {
 	if !strings.Contains(want.output, " /own/cat|") || !strings.HasSuffix(want.output, "|secret|") {
 		t.Fatal(want.output)
 	}
-	var sn Snapshot
+	var sn supervisor.Snapshot
 	defer sn.Release()
 	for range 2 {
 		var got ending
-		void := sn.Run(t.Context(), func(b *Branch) { got = play(other, b) })
+		void := sn.Run(t.Context(), func(b *supervisor.Branch) { got = play(other, b) })
 		if got != want || void != nil || !sn.Ready() {
 			t.Errorf("%v, %v\nbranch: %+v\ncold: %+v", void, sn.Err(), got, want)
 		}

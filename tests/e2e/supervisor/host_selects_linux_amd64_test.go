@@ -1,14 +1,16 @@
-package supervisor
+package supervisor_test
 
 import (
 	"strings"
 	"testing"
+
+	"trial/sim/linux/supervisor"
 )
 
 func TestALoopAroundASelectLetsTimePass(t *testing.T) {
 	dir := newDir(t)
 	run := func() (string, uint64) {
-		l := newLab(t, Config{}, dir)
+		l := newLab(t, supervisor.Config{}, dir)
 		defer l.Close()
 		return l.run("select loop"), l.Hash()
 	}

@@ -1,6 +1,6 @@
 //go:build linux && (amd64 || arm64)
 
-package supervisor
+package supervisor_test
 
 import (
 	"bufio"
@@ -14,6 +14,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"trial/sim/linux/supervisor"
 )
 
 var _ = addGuests(map[string]func(){
@@ -113,14 +115,14 @@ func privateMappingGuest() {
 	fmt.Println(string(memory[:1]))
 }
 
-// superviseCopiesGuest prints the real ids of an image and of its copy, and waits to be killed.
+// superviseCopiesGuest prints a line when it has an image and its copy, and waits to be killed.
 func superviseCopiesGuest() {
-	var sn Snapshot
-	_ = sn.Run(context.Background(), func(b *Branch) {
-		s := ok(New(Config{Branch: b}))
-		p := ok(s.NewMachine(MachineConfig{}).Start(Command{Args: self("sleep").Args, Dir: "/"}))
-		check(b.Point(0))
-		fmt.Println(sn.worlds[0].images[0].real, p.real)
+	var sn supervisor.Snapshot
+	_ = sn.Run(context.Background(), func(b *supervisor.Branch) {
+		s := ok(supervisor.New(supervisor.Config{Branch: b}))
+		ok(s.NewMachine(supervisor.MachineConfig{}).Start(supervisor.Command{Args: self("sleep").Args, Dir: "/"}))
+		must(b.Point(0))
+		fmt.Println("copied")
 		time.Sleep(time.Hour)
 	})
 }

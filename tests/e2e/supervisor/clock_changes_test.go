@@ -1,6 +1,6 @@
 //go:build linux && (amd64 || arm64)
 
-package supervisor
+package supervisor_test
 
 import (
 	"errors"
@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"trial/sim/linux/supervisor"
 )
 
 var _ = addGuests(map[string]func(){"waits an hour": waitsAnHourGuest, "has a timer wheel": timerWheelGuest})
@@ -47,15 +49,15 @@ func timerWheelGuest() {
 
 func TestAThreadThatRepeatsMissedTicksIsNoticed(t *testing.T) {
 	for by, want := range map[time.Duration]bool{time.Minute: false, 24 * time.Hour: true} {
-		l := newLab(t, Config{}, newDir(t))
+		l := newLab(t, supervisor.Config{}, newDir(t))
 		var got error
-		l.timers.set(&timer{fire: func() { l.Jump(by) }}, second+50*milli)
-		l.timers.set(&timer{fire: func() {
+		l.at(1050*time.Millisecond, func() { l.Jump(by) })
+		l.at(15*time.Second, func() {
 			got = l.CatchingUp()
 			l.Interrupt()
-		}}, 15*second)
+		})
 		_, err := l.try("has a timer wheel")
-		if !errors.Is(err, ErrInterrupted) || (got != nil) != want {
+		if !errors.Is(err, supervisor.ErrInterrupted) || (got != nil) != want {
 			t.Errorf("after a jump by %v: %v; the run ended with %v", by, got, err)
 		}
 		l.Close()
@@ -78,8 +80,8 @@ func TestWaitsFollowTheirClocks(t *testing.T) {
 		{"date", set(-10 * time.Minute), "1h10m0s 1h0m0s", 70 * time.Minute},
 		{"timer", set(2 * time.Hour), "1m0s 2h1m0s", time.Minute},
 	} {
-		l := newLab(t, Config{}, newDir(t))
-		l.timers.set(&timer{fire: func() { c.change(l) }}, 60*second)
+		l := newLab(t, supervisor.Config{}, newDir(t))
+		l.at(time.Minute, func() { c.change(l) })
 		got := l.run("waits an hour", c.wait)
 		if got != c.clocks+"\n" || l.Now().Round(time.Minute) != c.takes {
 			t.Errorf("%s: %q after %v, want %q after %v", c.wait, got, l.Now(), c.clocks, c.takes)

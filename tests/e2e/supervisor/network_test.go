@@ -1,6 +1,6 @@
 //go:build linux && (amd64 || arm64)
 
-package supervisor
+package supervisor_test
 
 import (
 	"context"
@@ -16,41 +16,49 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"trial/sim/linux/supervisor"
 )
 
 var _ = addGuests(map[string]func(){
 	"resolver": resolverGuest, "liveness": livenessGuest, "udp-echo": udpEchoGuest, "udp-client": udpClientGuest, "dual-stack": dualStackGuest,
-	"socket-notes": socketNotesGuest, "short-waits": shortWaitsGuest,
+	"short-waits": shortWaitsGuest,
 })
 
 // faultyNetwork has one connection, whose other side never writes. fault says how the path behaves at a time.
 type faultyNetwork struct {
 	noNetwork
-	s     *Supervisor
-	fault func(at time.Duration) Probe
+	l     *lab
+	fault func(at time.Duration) supervisor.Probe
 }
 
-func (n *faultyNetwork) Dial(_, _ netip.AddrPort, p Peer) Conn {
+func (n *faultyNetwork) Dial(_, _ netip.AddrPort, p supervisor.Peer) supervisor.Conn {
 	if !n.Probe().Silent {
-		n.s.timers.set(&timer{fire: p.Opened}, n.s.now+milli)
+		n.l.at(n.l.Now()+time.Millisecond, p.Opened)
 	}
 	return n
 }
 
-func (n *faultyNetwork) Path(to netip.Addr) Path {
+func (n *faultyNetwork) Path(to netip.Addr) supervisor.Path {
 	open := !n.Probe().Silent
-	return when(to.As4()[0] == 10, Path{Known: true, Out: open, Back: open, Latency: time.Millisecond})
+	return when(to.As4()[0] == 10, supervisor.Path{Known: true, Out: open, Back: open, Latency: time.Millisecond})
 }
 
-func (n *faultyNetwork) Probe() Probe  { return n.fault(n.s.Now()) }
-func (*faultyNetwork) Write([]byte)    {}
-func (*faultyNetwork) Unsent() int     { return 0 }
-func (*faultyNetwork) SetReading(bool) {}
-func (*faultyNetwork) CloseWrite()     {}
-func (*faultyNetwork) Close(bool)      {}
+func (n *faultyNetwork) Probe() supervisor.Probe { return n.fault(n.l.Now()) }
+func (*faultyNetwork) Write([]byte)              {}
+func (*faultyNetwork) Unsent() int               { return 0 }
+func (*faultyNetwork) SetReading(bool)           {}
+func (*faultyNetwork) CloseWrite()               {}
+func (*faultyNetwork) Close(bool)                {}
 
-func during(from, to time.Duration, p Probe) func(time.Duration) Probe {
-	return func(at time.Duration) Probe { return when(at >= from && at < to, p) }
+func newFaultyLab(t *testing.T, fault func(time.Duration) supervisor.Probe) *lab {
+	n := &faultyNetwork{fault: fault}
+	n.l = newLab(t, supervisor.Config{}, newDir(t), func(m *supervisor.MachineConfig) { m.Net = n })
+	return n.l
+}
+
+func during(from, to time.Duration, p supervisor.Probe) func(time.Duration) supervisor.Probe {
+	return func(at time.Duration) supervisor.Probe { return when(at >= from && at < to, p) }
 }
 
 // livenessGuest connects, writes at a second of its arguments if that is not 0, and reads for ten minutes.
@@ -80,30 +88,29 @@ func livenessGuest() {
 
 func TestKeepaliveAndUserTimeout(t *testing.T) {
 	const s = time.Second
-	cut := during(s, time.Hour, Probe{Silent: true})
+	cut := during(s, time.Hour, supervisor.Probe{Silent: true})
 	for _, c := range []struct {
 		name  string
 		args  string // keepalive, user timeout, time of a write
-		fault func(time.Duration) Probe
+		fault func(time.Duration) supervisor.Probe
 		want  string
 	}{
-		{"healthy", "1 4 2", during(0, 0, Probe{}), "alive"},
-		{"slow", "1 4 2", during(s, time.Hour, Probe{InFlight: true}), "alive"},
+		{"healthy", "1 4 2", during(0, 0, supervisor.Probe{}), "alive"},
+		{"slow", "1 4 2", during(s, time.Hour, supervisor.Probe{InFlight: true}), "alive"},
 		{"no options", "0 0 2", cut, "alive"},
 		{"idle", "1 0 0", cut, "connection timed out after 16s"},
-		{"the cut ends between probes", "1 0 0", during(s, 13*s, Probe{Silent: true}), "alive"},
+		{"the cut ends between probes", "1 0 0", during(s, 13*s, supervisor.Probe{Silent: true}), "alive"},
 		{"the user timeout replaces the count", "1 30 0", cut, "connection timed out after 30s"},
 		{"no probe while data waits", "1 0 2", cut, "alive"},
 		{"data waits", "0 4 2", cut, "connection timed out after 6s"},
-		{"data gets through in time", "0 4 2", during(s, 5*s, Probe{Silent: true}), "alive"},
-		{"data was acknowledged before the cut", "0 4 2", during(2100*time.Millisecond, time.Hour, Probe{Silent: true}), "alive"},
-		{"the peer has restarted", "1 0 0", during(s, time.Hour, Probe{Reset: true}), "connection reset by peer after 10s"},
-		{"connect", "0 4 0", during(0, time.Hour, Probe{Silent: true}), "connection timed out after 4s"},
+		{"data gets through in time", "0 4 2", during(s, 5*s, supervisor.Probe{Silent: true}), "alive"},
+		{"data was acknowledged before the cut", "0 4 2", during(2100*time.Millisecond, time.Hour, supervisor.Probe{Silent: true}), "alive"},
+		{"the peer has restarted", "1 0 0", during(s, time.Hour, supervisor.Probe{Reset: true}), "connection reset by peer after 10s"},
+		{"connect", "0 4 0", during(0, time.Hour, supervisor.Probe{Silent: true}), "connection timed out after 4s"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			l := newLab(t, Config{}, newDir(t))
+			l := newFaultyLab(t, c.fault)
 			defer l.Close()
-			l.m.cfg.Net = &faultyNetwork{s: l.Supervisor, fault: c.fault}
 			if got := strings.TrimSpace(l.run(strings.Fields("liveness " + c.args)...)); got != c.want {
 				t.Errorf("%q, want %q", got, c.want)
 			}
@@ -131,12 +138,10 @@ func udpClientGuest() {
 }
 
 func TestDatagramsReachOtherMachines(t *testing.T) {
-	l := newLab(t, Config{}, newDir(t))
+	l := newFaultyLab(t, during(1500*time.Millisecond, 2500*time.Millisecond, supervisor.Probe{Silent: true}))
 	defer l.Close()
-	network := &faultyNetwork{s: l.Supervisor, fault: during(1500*time.Millisecond, 2500*time.Millisecond, Probe{Silent: true})}
-	l.m.cfg.Net = network
-	other := l.NewMachine(MachineConfig{Name: "other", IP: netip.MustParseAddr("10.0.0.2"), Net: network})
-	ok(other.Start(Command{Args: self("udp-echo").Args, Dir: "/", Output: func(int, string) {}}))
+	other := l.NewMachine(supervisor.MachineConfig{Name: "other", IP: netip.MustParseAddr("10.0.0.2"), Net: l.machine.Net})
+	ok(other.Start(supervisor.Command{Args: self("udp-echo").Args, Dir: "/", Output: func(int, string) {}}))
 	if got, want := l.run("udp-client"), "ping from 10.0.0.1: <nil>\n: i/o timeout\n: connection refused\n: i/o timeout\n"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
@@ -164,13 +169,12 @@ func resolverGuest() {
 }
 
 func TestTheNameServerKnowsTheHosts(t *testing.T) {
-	l := newLab(t, Config{}, newDir(t))
-	defer l.Close()
 	hosts := "10.0.0.2 db-1\n10.0.0.3 db-2\n10.0.0.2 db\n10.0.0.3 db\n"
 	for i := range 99 { // too many for a datagram
 		hosts += fmt.Sprintf("10.0.1.%d many\n", i)
 	}
-	l.m.cfg.Hosts = func() string { return hosts }
+	l := newLab(t, supervisor.Config{}, newDir(t), func(m *supervisor.MachineConfig) { m.Hosts = func() string { return hosts } })
+	defer l.Close()
 	want := "[::1 127.0.0.1] <nil>\n" + strings.Repeat("DB 2 [10.0.0.2 10.0.0.3] false\nmany 99 [10.0.1.0 10.0.1.1] false\nexample.org 0 [] true\na.invalid 0 [] true\n[db-2.] <nil>\n", 2)
 	if got := strings.Replace(l.run("resolver"), "127.0.0.1 ::1", "::1 127.0.0.1", 1); got != want {
 		t.Errorf("%s\nwant\n%s", got, want)
@@ -197,51 +201,12 @@ func dualStackGuest() {
 }
 
 func TestListenersAreFoundByAddress(t *testing.T) {
-	l := newLab(t, Config{}, newDir(t))
+	l := newLab(t, supervisor.Config{}, newDir(t))
 	defer l.Close()
 	want := "[::1]:80\n[::ffff:127.0.0.1]:80\n[::ffff:10.0.0.1]:80\n10.0.0.1:81\n127.0.0.1:81\nno listener of IPv6: connection refused\n" +
 		"02:00:0a:00:00:01\n[127.0.0.1/8 ::1/128 10.0.0.1/16] 2\n"
 	if got := l.run("dual-stack"); got != want {
 		t.Errorf("%s\nwant\n%s", got, want)
-	}
-}
-
-func socketNotesGuest() {
-	s := newSock("127.0.0.1", unix.SOCK_DGRAM, unix.SO_REUSEPORT, unix.SO_PRIORITY)
-	s.set(unix.SOL_SOCKET, unix.SO_RXQ_OVFL, 0)
-	s.get(unix.SOL_IP, unix.IP_MINTTL)
-	ok(0, unix.BindToDevice(int(s), "lo"))
-	say("refused", unix.SetsockoptInt(int(s), unix.SOL_SOCKET, unix.SO_ZEROCOPY, 1))
-	say("unknown", unix.SetsockoptInt(int(s), unix.SOL_SOCKET, 9999, 1))
-}
-
-func TestOptionsWithoutEffectAreNamed(t *testing.T) {
-	l := newLab(t, Config{}, newDir(t))
-	defer l.Close()
-	l.run("socket-notes")
-	if got, want := append(l.Ignored(), l.Refused()...), []string{"setsockopt with SO_BINDTODEVICE"}; !slices.Equal(got, want) {
-		t.Errorf("%q, want %q", got, want)
-	}
-	// The program has done without this option, so it would be named only after a failure.
-	if all := l.notes.refusals; len(all) != 1 || all[0].What != "setsockopt with SO_ZEROCOPY" {
-		t.Errorf("the refusals are %v", all)
-	}
-}
-
-func TestEachSocketOptionHasOneRowAndItsName(t *testing.T) {
-	seen := map[optionKey]bool{}
-	for _, l := range optionLevels {
-		for _, o := range l.rows {
-			if len(strings.Fields(o.names)) != len(o.keys) {
-				t.Errorf("%s: %d keys", o.names, len(o.keys))
-			}
-			for _, name := range o.keys {
-				if seen[optionKey{l.level, name}] {
-					t.Errorf("%s: %d has another row", o.names, name)
-				}
-				seen[optionKey{l.level, name}] = true
-			}
-		}
 	}
 }
 
@@ -257,7 +222,7 @@ func shortWaitsGuest() {
 }
 
 func TestOnlyIdleWaitsForFilesAreStretched(t *testing.T) {
-	l := newLab(t, Config{}, newDir(t))
+	l := newLab(t, supervisor.Config{}, newDir(t))
 	defer l.Close()
 	if got, want := l.run("short-waits"), "100ms\n1s\n"; got != want {
 		t.Errorf("%q, want %q", got, want)

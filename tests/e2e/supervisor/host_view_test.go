@@ -1,11 +1,13 @@
 //go:build linux && (amd64 || arm64)
 
-package supervisor
+package supervisor_test
 
 import (
 	"errors"
 	"os"
 	"testing"
+
+	"trial/sim/linux/supervisor"
 )
 
 func TestAViewOfTheHostNoticesEachChangeThatProgramsWouldSee(t *testing.T) {
@@ -29,8 +31,8 @@ func TestAViewOfTheHostNoticesEachChangeThatProgramsWouldSee(t *testing.T) {
 	} {
 		dir := newDir(t)
 		hidden := []string{dir + "/old/hidden"}
-		l := newLab(t, Config{Hidden: hidden}, dir)
-		ok(l.m.Start(Command{Args: []string{"true"}, Env: []string{"PATH=" + dir + ":/usr/bin:/bin"}, Dir: dir}))
+		l := newLab(t, supervisor.Config{Hidden: hidden}, dir)
+		ok(l.m.Start(supervisor.Command{Args: []string{"true"}, Env: []string{"PATH=" + dir + ":/usr/bin:/bin"}, Dir: dir}))
 		l.run("list", "old", "missing")
 		view := l.HostView()
 		l.Close()
@@ -45,7 +47,7 @@ func TestAViewOfTheHostNoticesEachChangeThatProgramsWouldSee(t *testing.T) {
 }
 
 func TestThereIsNoViewOfAHostThatChangesDuringTheRun(t *testing.T) {
-	l := newLab(t, Config{}, newDir(t))
+	l := newLab(t, supervisor.Config{}, newDir(t))
 	defer l.Close()
 	l.run("list", "old")
 	ok(0, os.Rename(l.dir+"/old/b", l.dir+"/old/a"))

@@ -1,6 +1,6 @@
 //go:build linux && (amd64 || arm64)
 
-package supervisor
+package supervisor_test
 
 import (
 	"bufio"
@@ -19,6 +19,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"trial/sim/linux/supervisor"
 )
 
 var _ = addGuests(map[string]func(){
@@ -109,7 +111,7 @@ func raw[T any](nr uintptr, last *T, args ...uintptr) (int, error) {
 func queuedGuest() {
 	runtime.LockOSThread()
 	const realTime, byQueue = 40, -1
-	set := unix.Sigset_t{Val: [16]uint64{uint64(bit(realTime) | bit(unix.SIGUSR1))}}
+	set := unix.Sigset_t{Val: [16]uint64{1<<(realTime-1) | 1<<(unix.SIGUSR1-1)}}
 	say("block", unix.PthreadSigmask(unix.SIG_BLOCK, &set, nil))
 	for value := range uint64(3) {
 		for _, sig := range []uintptr{realTime, uintptr(unix.SIGUSR1)} {
@@ -286,10 +288,10 @@ func TestTheCommandsOfAShellGetTheSignalOfAStopFirst(t *testing.T) {
 		"sh -c 'APP; exit'; exit":          "flushed",
 		"trap 'echo own' TERM; APP & wait": "own",
 	} {
-		l := newLab(t, Config{}, newDir(t))
+		l := newLab(t, supervisor.Config{}, newDir(t))
 		output, ended := "", false
-		p := ok(l.m.Start(Command{Args: []string{"/bin/sh", "-c", strings.Replace(script, "APP", strings.Join(self("flush").Args, " "), 1)}, Dir: l.dir,
-			Env: []string{"PATH=/usr/bin:/bin"}, Output: func(fd int, line string) { output += when(fd == 1, line) }, Exited: func(Status) { ended = true }}))
+		p := ok(l.m.Start(supervisor.Command{Args: []string{"/bin/sh", "-c", strings.Replace(script, "APP", strings.Join(self("flush").Args, " "), 1)}, Dir: l.dir,
+			Env: []string{"PATH=/usr/bin:/bin"}, Output: func(fd int, line string) { output += when(fd == 1, line) }, Exited: func(supervisor.Status) { ended = true }}))
 		runUntil := func(end time.Duration) {
 			for l.Next() < end && !ended {
 				l.AdvanceTo(l.Next())

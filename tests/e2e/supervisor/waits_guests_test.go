@@ -1,10 +1,11 @@
 //go:build linux && (amd64 || arm64)
 
-package supervisor
+package supervisor_test
 
 import (
 	"bufio"
 	"fmt"
+	"math"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -109,7 +110,7 @@ func locksGuest() {
 	say("a signal ends the wait", interrupted(func() error { return unix.Flock(a, unix.LOCK_SH) }))
 	copied := ok(unix.Dup(b))
 	fmt.Println(unix.Close(b), unix.Flock(a, unix.LOCK_EX|unix.LOCK_NB), unix.Close(copied), unix.Flock(a, unix.LOCK_EX|unix.LOCK_NB))
-	fmt.Println(setRange(a, unix.F_SETLK, unix.F_WRLCK, 0, 0), setRange(a, unix.F_SETLK, unix.F_RDLCK, -1, 0), setRange(a, unix.F_SETLK, unix.F_RDLCK, 2, endOfFile))
+	fmt.Println(setRange(a, unix.F_SETLK, unix.F_WRLCK, 0, 0), setRange(a, unix.F_SETLK, unix.F_RDLCK, -1, 0), setRange(a, unix.F_SETLK, unix.F_RDLCK, 2, math.MaxInt64))
 
 	fd, other := openFile("old/b", unix.O_RDWR), openFile("old/b", unix.O_RDWR)
 	must(setRange(fd, unix.F_SETLK, unix.F_WRLCK, 0, 1), setRange(fd, unix.F_OFD_SETLK, unix.F_RDLCK, 100, 0))

@@ -1,6 +1,6 @@
 //go:build linux && (amd64 || arm64)
 
-package supervisor
+package supervisor_test
 
 import (
 	"bytes"
@@ -13,6 +13,7 @@ import (
 	"trial/clock/virtual"
 	"trial/disk/simdisk"
 	"trial/engine"
+	"trial/sim/linux/supervisor"
 )
 
 // diskLab is a lab whose directory disk is on a volume.
@@ -30,10 +31,10 @@ func (*diskLab) DiskDone(op *engine.DiskOp)                           { op.Done(
 func (*diskLab) BeforeTruncate(*simdisk.Volume, engine.FileID, int64) {}
 
 func newDiskLab(t *testing.T, seed uint64) *diskLab {
-	l := &diskLab{lab: newLab(t, Config{Seed: seed}, "/lab")}
+	l := &diskLab{}
 	l.v = simdisk.New(&l.tl, l, simdisk.Config{Seed: seed, Climate: simdisk.DefaultClimate()})
-	l.m.cfg.Disks = []Disk{{Path: "/disk", Volume: l.v, Start: func(op *engine.DiskOp) { l.v.Start(op, clock.Instant(l.Now())) }}}
-	l.m.cfg.Disks[0].Refused = func() { l.refused++ }
+	disk := supervisor.Disk{Path: "/disk", Volume: l.v, Start: func(op *engine.DiskOp) { l.v.Start(op, clock.Instant(l.Now())) }, Refused: func() { l.refused++ }}
+	l.lab = newLab(t, supervisor.Config{Seed: seed}, "/lab", func(m *supervisor.MachineConfig) { m.Disks = []supervisor.Disk{disk} })
 	l.m.MountDisks()
 	return l
 }
@@ -42,7 +43,7 @@ func newDiskLab(t *testing.T, seed uint64) *diskLab {
 func (l *diskLab) execute(args ...string) (output string) {
 	l.t.Helper()
 	l.ended = false
-	_, err := l.m.Start(Command{Args: args, Dir: "/", Exited: func(Status) { l.ended = true }, Output: func(_ int, line string) {
+	_, err := l.m.Start(supervisor.Command{Args: args, Dir: "/", Exited: func(supervisor.Status) { l.ended = true }, Output: func(_ int, line string) {
 		line, fault := strings.CutSuffix(line, "!")
 		if output += line; fault {
 			l.fault(l.v)

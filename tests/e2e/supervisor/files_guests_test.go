@@ -1,6 +1,6 @@
 //go:build linux && (amd64 || arm64)
 
-package supervisor
+package supervisor_test
 
 import (
 	"bytes"
@@ -23,6 +23,7 @@ var _ = addGuests(map[string]func(){
 
 // asUser runs a guest without the privileges of root, as under the supervisor.
 func asUser(guest func()) func() {
+	const userID = 1000
 	return func() {
 		if os.Getuid() == 0 {
 			_ = filepath.WalkDir(".", func(name string, _ os.DirEntry, _ error) error { return os.Chown(name, userID, userID) })
@@ -182,9 +183,9 @@ func contentsGuest() {
 	fmt.Println(ok(unix.Pwritev2(fd, [][]byte{[]byte("end")}, 0, unix.RWF_APPEND|unix.RWF_SYNC)), ok(unix.Pwritev2(fd, [][]byte{[]byte("S")}, 0, unix.RWF_DSYNC)),
 		ok(unix.Preadv2(fd, [][]byte{make([]byte, 9)}, 1, unix.RWF_HIPRI)), errorOf(unix.Pwrite(fd, []byte("x"), -1)), readAll(fd))
 
-	must(unix.Setrlimit(unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: 6, Max: unlimited})) // Go ignores SIGXFSZ
+	must(unix.Setrlimit(unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: 6, Max: unix.RLIM_INFINITY})) // Go ignores SIGXFSZ
 	fmt.Println(ok(unix.Pwrite(fd, []byte("12345"), 4)), errorOf(unix.Pwrite(fd, []byte("1"), 6)), unix.Ftruncate(fd, 7), readAll(fd))
-	must(unix.Setrlimit(unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: unlimited, Max: unlimited}))
+	must(unix.Setrlimit(unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: unix.RLIM_INFINITY, Max: unix.RLIM_INFINITY}))
 
 	memory := ok(unix.MemfdCreate("sealed", unix.MFD_ALLOW_SEALING))
 	ok(unix.Write(memory, []byte("abc")))
@@ -197,7 +198,7 @@ func attributesGuest() {
 	must(os.WriteFile("f", []byte("f"), 0o666), os.Chtimes("f", time.Unix(1000, 1), time.Unix(2000, 2)))
 	must(unix.UtimesNano("f", []unix.Timespec{{Sec: -5, Nsec: 7}, {Nsec: unix.UTIME_OMIT}}))
 	before := statOf("f")
-	fmt.Println(before.Atim, before.Mtim, unix.UtimesNano("f", []unix.Timespec{{Nsec: second}, {}}))
+	fmt.Println(before.Atim, before.Mtim, unix.UtimesNano("f", []unix.Timespec{{Nsec: 1e9}, {}}))
 	time.Sleep(20 * time.Millisecond)
 	must(os.Chmod("f", 0o600), errorOf(os.ReadFile("f")))
 	var x unix.Statx_t

@@ -1,6 +1,6 @@
 //go:build linux && (amd64 || arm64)
 
-package supervisor
+package supervisor_test
 
 import (
 	"fmt"

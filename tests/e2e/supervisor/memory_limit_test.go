@@ -1,6 +1,6 @@
 //go:build linux && (amd64 || arm64)
 
-package supervisor
+package supervisor_test
 
 import (
 	"fmt"
@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"trial/sim/linux/supervisor"
 )
 
 var _ = addGuests(map[string]func(){
@@ -87,7 +89,7 @@ func cgroupGuest() {
 
 func TestOnlyUsedMemoryCountsForTheLimit(t *testing.T) {
 	for guest, killed := range map[string]bool{"stay small": false, "hold": false, "spike": true, "two children": true} {
-		l := newLimitedLab(t, Config{Seed: 1}, newDir(t), testLimit)
+		l := newLab(t, supervisor.Config{Seed: 1}, newDir(t), memoryLimit(testLimit))
 		output, err := l.try(guest)
 		l.Close()
 		if killed != (err != nil) || killed && (!strings.HasPrefix(err.Error(), "killed at its memory limit of 64 MB, with ") || strings.Contains(output, "survived")) {
@@ -97,7 +99,7 @@ func TestOnlyUsedMemoryCountsForTheLimit(t *testing.T) {
 }
 
 func TestProgramsSeeTheLimitAndTheirMemory(t *testing.T) {
-	l := newLimitedLab(t, Config{Seed: 1}, newDir(t), testLimit)
+	l := newLab(t, supervisor.Config{Seed: 1}, newDir(t), memoryLimit(testLimit))
 	defer l.Close()
 	if got, want := l.run("cgroup"), "64 40 40 true\n"; got != want {
 		t.Errorf("%q, want %q", got, want)
@@ -110,7 +112,7 @@ func TestTheKillAtTheLimitRepeatsInBranches(t *testing.T) {
 	if cold.status.Used <= testLimit || cold.status.Used > testLimit+1<<20 || !strings.Contains(cold.output, "\n50\n") {
 		t.Fatalf("%v\n%s", cold.status, cold.output)
 	}
-	sn := &Snapshot{}
+	sn := &supervisor.Snapshot{}
 	defer sn.Release()
 	s.expect(sn, 3, cold)
 }
