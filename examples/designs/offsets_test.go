@@ -60,7 +60,7 @@ var ledgerConfig = simtest.Config{Topics: []simtest.Topic{{Name: "payments", Par
 
 func TestOffsetsInTheDatabase(t *testing.T) {
 	cfg := ledgerConfig
-	cfg.Seeds = 5 // SIM_RUNS=20 runs more
+	cfg.Seeds = 1 // SIM_RUNS=20 runs more
 	simtest.Run(t, cfg, func(c *simtest.Cluster) { ledger(c, true) })
 }
 

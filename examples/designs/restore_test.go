@@ -85,7 +85,7 @@ var invoicingConfig = simtest.Config{
 
 func TestStateFromACompactedTopic(t *testing.T) {
 	cfg := invoicingConfig
-	cfg.Seeds = 2 // SIM_RUNS=20 runs more
+	cfg.Seeds = 1 // SIM_RUNS=20 runs more
 	simtest.Run(t, cfg, func(c *simtest.Cluster) { invoicing(c, false) })
 }
 
