@@ -63,7 +63,7 @@
 //
 // Every run checks the brokers' invariants, progress after the faults, and that replicas converge. Rules L1, L3 and L7
 // detect lost and replaced records from your clients. Checking duplicates and order is up to your test, as in
-// storm_test.go. Package acked reads acknowledged records back. It doesn't excuse allowed losses, so it also shows what
+// tests/e2e/bubble. Package acked reads acknowledged records back. It doesn't excuse allowed losses, so it also shows what
 // acks=1 or unbounded mode lost.
 //
 // # How it works

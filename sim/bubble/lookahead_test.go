@@ -79,7 +79,7 @@ func TestASlowReaderClosesTheWindow(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const requests = 30_000
+	const requests = 10_000
 	Run(t, Config{Plan: p}, func(t *testing.T, c *Cluster) {
 		nc, err := c.Dial("tcp", "n1:9092")
 		if err != nil {

@@ -27,14 +27,14 @@ type fakeWorld struct {
 }
 
 // openCalmCluster starts one broker without faults.
-func openCalmCluster(t *testing.T, o run.RunOptions) *run.Live {
+func openCalmCluster(t *testing.T) *run.Live {
 	t.Helper()
 	p, err := scenario.Draw(1, scenario.Options{Scenario: "calm", Mode: plan.Unbounded, Brokers: 1, NoClients: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	p.Faults = nil
-	live, err := run.OpenLive(p, o, 0)
+	live, err := run.OpenLive(p, run.RunOptions{}, 0)
 	if err == nil {
 		err = live.Advance(clock.Instant(time.Second))
 	}
@@ -46,7 +46,7 @@ func openCalmCluster(t *testing.T, o run.RunOptions) *run.Live {
 
 func newFakeWorld(t *testing.T) *fakeWorld {
 	t.Helper()
-	w := &fakeWorld{World: newWorld(openCalmCluster(t, run.RunOptions{})), t: t, programs: map[string]func(*fakeProcess){}}
+	w := &fakeWorld{World: newWorld(openCalmCluster(t)), t: t, programs: map[string]func(*fakeProcess){}}
 	w.computers, w.clock, w.began = fakeComputers{w}, w.clusterTime(), w.clusterTime()
 	t.Cleanup(w.Close)
 	return w

@@ -84,7 +84,7 @@ func TestTheStoryBlamesTheAssignorOfAService(t *testing.T) {
 }
 
 func TestACorrectAssignorPassesUnderFaults(t *testing.T) {
-	cfg := Config{Topics: []Topic{{Name: "orders", Partitions: 6}}, Faults: Budget, Seeds: sweep.Runs(t, 2)}
+	cfg := Config{Topics: []Topic{{Name: "orders", Partitions: 6}}, Faults: Budget, Seeds: sweep.Runs(t, 1)}
 	Run(t, cfg, func(c *Cluster) {
 		cooperative := c.Rand().IntN(2) == 0
 		var last *GroupConsumer

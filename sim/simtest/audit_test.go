@@ -29,7 +29,7 @@ func TestRunAuditsCommitsAndCrashes(t *testing.T) {
 		"an allowed crash": {commits: func(Record) bool { return true }, crashes: true, allows: true},
 		"a crash":          {commits: func(Record) bool { return true }, crashes: true, want: exits.Warning{Kind: exits.NeedlessExit, Subject: "an error: out of luck"}},
 	} {
-		_, _, o := try(t, Config{Topics: []Topic{{Name: "orders", Partitions: 1}}, AllowCrashLoops: c.allows}, func(cluster *Cluster) error {
+		_, _, o := try(t, Config{Topics: []Topic{{Name: "orders", Partitions: 1}}, Brokers: 1, AllowCrashLoops: c.allows}, func(cluster *Cluster) error {
 			rows, shop := cluster.Effects("rows"), cluster.Producer("shop")
 			cluster.Service("app", 1, func(p *Process) error {
 				g := p.GroupConsumer("g", "orders", Earliest, ManualCommit)

@@ -2,7 +2,6 @@ package simtest
 
 import (
 	"errors"
-	"fmt"
 	"testing"
 	"time"
 
@@ -10,111 +9,6 @@ import (
 
 	"trial/client"
 )
-
-func TestADeferredCloseCommitsUnprocessedRecords(t *testing.T) {
-	for closes, failure := range map[bool]string{true: "AtLeastOnce", false: ""} {
-		t.Run(fmt.Sprint(closes), func(t *testing.T) {
-			Run(t, Config{Topics: orders, Seeds: 1, WantFailure: failure}, func(c *Cluster) {
-				work, failed := c.Effects("work"), false
-				c.Service("app", 1, func(p *Process) error {
-					in := p.GroupConsumer("g", "orders", Earliest)
-					if closes {
-						defer in.Close()
-					}
-					for {
-						for _, r := range in.Poll(time.Second) {
-							if r.Offset == 3 && !failed {
-								failed = true
-								return errors.New("the database is down")
-							}
-							work.Add(r.Value)
-						}
-					}
-				})
-				c.Await(sendOrders(c, 20).Settled())
-				work.AtLeastOnce(c.Acked("orders"))
-			})
-		})
-	}
-}
-
-// The service is correct, whichever of its commits follows a seek, and wherever a fault hits its Close.
-func TestAServiceThatSeeksAndClosesLosesNothing(t *testing.T) {
-	Run(t, Config{Topics: orders, Seeds: 3, Faults: Everywhere}, func(c *Cluster) {
-		work := c.Effects("work")
-		protocol, auto := client.Protocol(c.Rand().IntN(2)), c.Rand().IntN(2) == 0
-		assignor := []client.Assignor{client.Range, client.CooperativeSticky}[c.Rand().IntN(2)]
-		consume := func(p *Process) {
-			var in *GroupConsumer
-			in = p.GroupConsumer("g", "orders", Earliest, func(cfg *GroupConfig) {
-				cfg.Protocol, cfg.AutoCommit, cfg.Assignor = protocol, auto, assignor
-				cfg.OnRevoked = func(_ []client.TopicPartition, then func()) {
-					in.Commit()
-					then()
-				}
-			})
-			defer in.Close()
-			defer in.Commit()
-			for batches := 0; batches < 5; p.Sleep(300 * time.Millisecond) {
-				batch := in.Poll(50 * time.Millisecond)
-				batches += min(len(batch), 1)
-				if len(batch) > 0 && c.Rand().IntN(3) == 0 {
-					in.SeekToCommitted()
-					continue
-				}
-				for _, r := range batch {
-					work.Add(r.Value)
-				}
-				in.Commit()
-			}
-		}
-		c.Service("app", 2, func(p *Process) error {
-			for {
-				consume(p)
-			}
-		})
-		c.Await(sendOrders(c, 600).Settled())
-		c.Calm()
-		work.AtLeastOnce(c.Acked("orders"))
-	})
-}
-
-func TestAProcessorThatRepeatsCommitsAndClosesWritesOnce(t *testing.T) {
-	Run(t, Config{Topics: []Topic{orders[0], {Name: "bills"}}, Seeds: 3, Faults: Everywhere}, func(c *Cluster) {
-		process := func(p *Process) {
-			in := p.GroupConsumer("g", "orders", Earliest, ManualCommit)
-			defer in.Close()
-			out := p.TransactionalProducer(p.Name(), func(cfg *client.ProducerConfig) { cfg.MaxBlock /= 30 })
-			defer out.Close()
-			for {
-				batch := in.Poll(time.Second)
-				if len(batch) == 0 {
-					continue
-				}
-				out.Begin()
-				for _, r := range batch {
-					out.Send("bills", r.Key, r.Value)
-				}
-				out.SendOffsets(in)
-				commit := out.Commit()
-				for commit.Unknown() {
-					commit = out.Commit()
-				}
-				if !commit.OK() {
-					return
-				}
-			}
-		}
-		c.Service("app", 2, func(p *Process) error {
-			for {
-				process(p)
-			}
-		})
-		c.Await(sendOrders(c, 300).Settled())
-		c.Calm()
-		c.Topic("bills", Value).Once(c.Acked("orders"))
-	})
-}
 
 func TestCloseOfAProducerFinishesItsSends(t *testing.T) {
 	passes(t, Config{Topics: orders}, func(c *Cluster) {

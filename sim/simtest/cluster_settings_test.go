@@ -15,6 +15,7 @@ import (
 	"trial/faults"
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/testkit/sweep"
 	"trial/sim/verdict"
 )
 
@@ -110,7 +111,8 @@ func TestNoRandomSettingOverridesAGivenOne(t *testing.T) {
 		if want[d.Name] != value && want["topic "+d.Name] != value {
 			t.Errorf("%s=%s is not in the plan", d.Name, value)
 		}
-		for seed := range uint64(3) {
+		for n := range sweep.Runs(t, 1) {
+			seed := uint64(i+n) % 3
 			c.Faults = []Faults{Brokers, Budget, Unbounded}[seed]
 			p, err := c.ofRun().PlanOf(seed + 3*uint64(i))
 			if err != nil {

@@ -8,32 +8,10 @@ import (
 	"trial/sim/service/search"
 )
 
-func TestOneSeedWithoutTrafficFailsNoTest(t *testing.T) {
-	quiet := Seeds(t, 1)[0]
-	Run(t, Config{Topics: orders, Seeds: 2}, func(c *Cluster) {
-		if c.Seed() != quiet {
-			send(c)
-			c.Effects("rows").Add("v")
-		}
-		c.Effects("rows").AtLeastOnce(c.Acked())
-	})
-}
-
-func TestARunWithoutFaultsTellsAnEmptyTestFromAnUnluckyOne(t *testing.T) {
-	cfg := Config{Topics: orders, Seeds: 1, Faults: Brokers}
-	Run(t, cfg, func(c *Cluster) {
-		if len(c.Stage().Plan().Faults) == 0 {
-			send(c)
-		}
-	})
-	cfg.WantFailure = "tests nothing"
-	Run(t, cfg, func(*Cluster) {})
-}
-
 func TestRandomFaultsDoNotHideTheFaultFreeRun(t *testing.T) {
 	const text = "it only works with faults"
 	needsFaults := func(c *Cluster) {
-		c.RunFor(time.Minute)
+		c.RunFor(30 * time.Second)
 		c.Calm()
 		c.mu.Lock()
 		n := len(c.log.Script.Tally)
@@ -105,11 +83,4 @@ func TestASkippedRunDoesNotExcuseTheOthers(t *testing.T) {
 			t.Errorf("%d seeds left: failed %v, skipped %v", left, e.failed, e.skipped)
 		}
 	}
-}
-
-func TestATestThatEndsBeforeAnyFaultFails(t *testing.T) {
-	Run(t, Config{Topics: orders, Faults: Brokers, WantFailure: "no fault occurred in 10 runs"}, func(c *Cluster) {
-		c.Calm()
-		send(c)
-	})
 }

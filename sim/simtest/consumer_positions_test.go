@@ -16,44 +16,6 @@ import (
 	"trial/sim/linux/exits"
 )
 
-// The brokers' rules must not blame them for where an application seeks, or for the offsets that it then commits.
-func TestSeeksAndPausesViolateNoRule(t *testing.T) {
-	Run(t, Config{Topics: orders, Seeds: 3, Faults: Everywhere}, func(c *Cluster) {
-		random := c.Rand()
-		protocol, reset := client.Protocol(random.IntN(2)), client.Reset(random.IntN(3))
-		assignor := []client.Assignor{client.Range, client.CooperativeSticky}[random.IntN(2)]
-		wander := func(k *consumer, parts []TopicPartition) {
-			for _, part := range parts {
-				[]func(){
-					func() { c.Must(k.Seek(part, random.Int64N(80))) }, func() { c.Must(k.SeekToBeginning(part)) }, func() { c.Must(k.SeekToEnd(part)) },
-					func() { c.Must(k.Pause(part)) }, func() { c.Must(k.Resume(part)) }, func() { _, _ = k.Position(part) }, func() {},
-				}[random.IntN(7)]()
-			}
-		}
-		c.Service("app", 2, func(p *Process) error {
-			resets := func(cfg *GroupConfig) { cfg.Consumer.AutoOffsetReset = reset }
-			var in *GroupConsumer
-			in = p.GroupConsumer("g", "orders", resets, func(cfg *GroupConfig) {
-				cfg.Protocol, cfg.Assignor, cfg.AutoCommit = protocol, assignor, random.IntN(2) == 0
-				cfg.OnAssigned = func(parts []TopicPartition) { wander(&in.consumer, parts) }
-			})
-			alone := p.Consumer(resets)
-			alone.Assign(alone.PartitionsFor("orders")...)
-			for ; c.Now() < 40*time.Second; p.Sleep(300 * time.Millisecond) {
-				for _, k := range []*consumer{&in.consumer, &alone.consumer} {
-					k.Poll(200 * time.Millisecond)
-					wander(k, k.AssignedPartitions())
-				}
-				in.Commit()
-			}
-			return nil
-		})
-		c.RunFor(5 * time.Second)
-		c.Await(sendOrders(c, 100).Settled())
-		c.RunFor(40 * time.Second)
-	})
-}
-
 // A group without commits is stuck, unless its offsets may be elsewhere.
 func TestOnlyAGroupThatNeedsCommitsIsBehind(t *testing.T) {
 	for name, stuck := range map[string]bool{"seeks when assigned": false, "skips stored offsets": false, "seeks to retry": true, "pauses": true} {

@@ -69,7 +69,7 @@ func keyFirst(reads int) func(func(func(*Tx)) error, *Effects, string) error {
 	}
 }
 
-var oneBroker = Config{Topics: []Topic{{Name: "orders"}}, Brokers: 1}
+var oneBroker = Config{Topics: []Topic{{Name: "orders"}}, Brokers: 1, Limit: 2 * time.Minute}
 
 func TestTransactionsUnderFaults(t *testing.T) {
 	const kill, reset = "kill app-1 after call for 1s", "reset app-1 | rest"

@@ -77,7 +77,7 @@ func payments(ctx context.Context, c *LiveCluster, early bool, work func(order s
 
 // crashing starts payments, ends it after the seventh of 20 orders, and starts it again.
 func crashing(t *testing.T, early bool, work func(e *Effects, order string), check func(c *LiveCluster, e *Effects)) (testrun.Outcome, *promise.Failure) {
-	return liveViolation(t, Config{Topics: []Topic{{Name: "orders"}}}, func(c *LiveCluster) {
+	return liveViolation(t, Config{Topics: []Topic{{Name: "orders"}}, Brokers: 1, Limit: time.Minute}, func(c *LiveCluster) {
 		shop := newClient(c)
 		defer shop.Close()
 		for i := range 20 {
@@ -223,7 +223,7 @@ func TestAnEffectThatTakesTimeNeedsItsContext(t *testing.T) {
 
 // The only replica loses a committed record and leads again. The story has the decision that allows this.
 func TestAnEffectThatAnAllowedLossRemoved(t *testing.T) {
-	cfg := Config{Topics: []Topic{{Name: "orders", Replicas: 1, Set: map[string]string{"min.insync.replicas": "1"}}}, Plan: func(p *plan.Plan) {
+	cfg := Config{Topics: []Topic{{Name: "orders", Replicas: 1, Set: map[string]string{"min.insync.replicas": "1"}}}, Limit: time.Minute, Plan: func(p *plan.Plan) {
 		for id := int32(1); id <= p.Brokers; id++ {
 			p.Nodes = append(p.Nodes, plan.Node{ID: id, Roles: plan.BothRoles, Volumes: 1, Storage: []string{plan.Ephemeral}})
 		}
@@ -367,4 +367,10 @@ func TestWithinReadsPartitionsThatAreNewerThanItsTopicCall(t *testing.T) {
 	if o.Key() != "" {
 		t.Error(o.Fails)
 	}
+}
+
+func newClient(c *LiveCluster, opts ...kgo.Opt) *kgo.Client {
+	cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(c.Addrs()...), kgo.Dialer(c.DialContext)}, opts...)...)
+	c.Must(err)
+	return cl
 }

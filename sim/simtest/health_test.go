@@ -63,7 +63,7 @@ func TestTheFaultFreePartOfALiveRunMustBeHealthy(t *testing.T) {
 		"rejected commits":       {Config{}, commitsStale, "", promise.NotWorking},
 	} {
 		t.Run(name, func(t *testing.T) {
-			row.cfg.Topics = orders
+			row.cfg.Topics, row.cfg.Brokers = orders, 1
 			o := liveOutcome(t, row.cfg, func(c *LiveCluster) {
 				if row.fault != "" {
 					time.AfterFunc(5*time.Second, func() { c.Fault(row.fault) })
@@ -79,7 +79,7 @@ func TestTheFaultFreePartOfALiveRunMustBeHealthy(t *testing.T) {
 
 func TestALiveServiceMustWorkAgainAlthoughItsCheckNeedsNoEffects(t *testing.T) {
 	for _, hangs := range []bool{false, true} {
-		o := liveOutcome(t, Config{Topics: orders}, func(c *LiveCluster) {
+		o := liveOutcome(t, Config{Topics: orders, Brokers: 1}, func(c *LiveCluster) {
 			charges := c.Effects("charges")
 			c.Service("app", 1, func(ctx context.Context, m *Machine) error {
 				if hangs && c.Now() > 10*time.Second {
@@ -105,7 +105,7 @@ func TestALiveServiceMustWorkAgainAlthoughItsCheckNeedsNoEffects(t *testing.T) {
 }
 
 func TestARejectedVersionIsAGapInLive(t *testing.T) {
-	o := liveOutcome(t, Config{Topics: orders}, func(c *LiveCluster) {
+	o := liveOutcome(t, Config{Topics: orders, Brokers: 1}, func(c *LiveCluster) {
 		c.Service("billing", 1, func(ctx context.Context, m *Machine) error {
 			conn, err := m.DialContext(ctx, "tcp", c.Addrs()[0])
 			c.Must(err)
@@ -122,7 +122,7 @@ func TestARejectedVersionIsAGapInLive(t *testing.T) {
 
 // underFaults returns the symptom of a test in the run of a fault scenario, or "".
 func underFaults(t *testing.T, faults string, fn func(*LiveCluster)) (got promise.Symptom) {
-	r := newRunner(t.Name(), Config{Topics: shopTopics, Situations: "quick"}, fn)
+	r := newRunner(t.Name(), Config{Topics: shopTopics, Brokers: 1, Situations: "quick"}, fn)
 	in := r.InputOf(1)
 	if err := in.ApplyShrunk("situation " + faults); err != nil {
 		t.Fatal(err)

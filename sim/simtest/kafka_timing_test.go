@@ -8,38 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"trial/client"
-	"trial/clock"
 	"trial/engine/kafka/control/configs"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scripted"
 )
 
 // Apache Kafka 4.4.0 gives the same answers in these tests.
-
-func TestAStoppedBrokerWaitsForItsSessionUnlessTheSettingEndsIt(t *testing.T) {
-	for value, waits := range map[string]bool{"": true, "false": true, "true": false} {
-		cfg := Config{Topics: plainTopic, Idle: true, Seeds: 2}
-		if value == "false" {
-			cfg.Plan = func(p *cluster.Plan) { p.Kafka = "4.3" }
-		}
-		if value != "" {
-			cfg.Set = map[string]string{"trial.shutdown.ends.session": value}
-		}
-		Run(t, cfg, func(c *Cluster) {
-			c.Await(ISRFull())
-			broker := map[bool]string{true: "n2", false: "n1"}[c.Controller() == "n1"] // a new controller has no old sessions
-			c.Stop(broker)
-			c.Await(That("the broker has exited", func() bool { return !c.Stage().Up(broker) }))
-			start := c.Now()
-			c.Start(broker)
-			c.Await(ISRFull())
-			took := c.Now() - start
-			c.Check(took > 6*time.Second == waits && took < 12*time.Second, "it rejoined the ISR after %v", took)
-		})
-	}
-}
 
 func TestNoSettingOfTrialIsOnByDefault(t *testing.T) {
 	for _, faults := range []Faults{NoFaults, Everywhere, Crashes, Network, Brokers, Budget, Unbounded} {
@@ -83,26 +57,6 @@ func TestOnlyAnOldRegressionCaseRestartsBrokersQuickly(t *testing.T) {
 		if err := replay.ApplyShrunk(a.Shrunk()); err != nil || replay.Plan.String() != a.Plan.String() {
 			t.Errorf("the replay line %q selects another run: %v", a.Shrunk(), err)
 		}
-	}
-}
-
-// A short TCP timeout would drop the request, and tell the producer early that its leader is gone.
-func TestARequestOutlastsANetworkPartitionAsOnLinux(t *testing.T) {
-	for _, timeout := range []clock.Duration{0, 5 * clock.Second} {
-		cfg := Config{Topics: []Topic{{Name: "orders", Replicas: 1}}, Seeds: 2}
-		if timeout > 0 {
-			cfg.Plan = func(p *cluster.Plan) { p.Net.TCPTimeout = timeout }
-		}
-		Run(t, cfg, func(c *Cluster) {
-			shop := c.Producer("shop", func(p *client.ProducerConfig) {
-				p.EnableIdempotence, p.Retries, p.RequestTimeout, p.DeliveryTimeout = false, 0, 3*clock.Minute, 4*clock.Minute
-			})
-			c.Await(That("sent", shop.Send("orders", "", "first").Done))
-			c.Fault("cut shop | rest for 100s")
-			second := shop.Send("orders", "", "second")
-			c.RunFor(90 * time.Second)
-			c.Check(second.Done() == (timeout > 0), "with the timeout %v, the send has ended: %v", timeout, second.Done())
-		})
 	}
 }
 

@@ -119,7 +119,11 @@ func TestTheRuleForLoops(t *testing.T) {
 			if row.by > 5*time.Minute || name == "a back-off of minutes" || name == "a delay within the deadline" {
 				fetchWait = 5 * clock.Second
 			}
-			_, _, o := try(t, Config{Topics: topics, Faults: NoFaults}, looping(row.work, fetchWait, row.wait))
+			cfg := Config{Topics: topics, Brokers: 1, Faults: NoFaults}
+			if name == "retries during a fault" {
+				cfg.Brokers = 3
+			}
+			_, _, o := try(t, cfg, looping(row.work, fetchWait, row.wait))
 			if row.want == "" && len(o.Fails) == 0 {
 				return
 			}
@@ -131,7 +135,7 @@ func TestTheRuleForLoops(t *testing.T) {
 }
 
 func TestALoopEndsARunOfLiveWhereverItWaits(t *testing.T) {
-	o := liveOutcome(t, Config{Topics: orders, Faults: NoFaults}, func(c *LiveCluster) {
+	o := liveOutcome(t, Config{Topics: orders, Brokers: 1, Faults: NoFaults}, func(c *LiveCluster) {
 		c.Service("app", 1, func(ctx context.Context, m *Machine) error {
 			cl, err := kgo.NewClient(kgo.SeedBrokers(c.Addrs()...), kgo.Dialer(m.DialContext), kgo.ConsumeTopics("orders"))
 			if err != nil {

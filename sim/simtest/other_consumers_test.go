@@ -15,7 +15,7 @@ const lastOrder = "order-9"
 // lossOfOrders sends ten orders to some services, and returns the cause and the baseline entry of their failure. The fault may be "".
 func lossOfOrders(t *testing.T, fault string, services func(c *Cluster, done *Effects)) (cause string, e baseline.Entry) {
 	t.Helper()
-	_, _, o := try(t, Config{Topics: []Topic{{Name: "orders", Partitions: 1}, {Name: "returns", Partitions: 1}}, Brokers: 1, Faults: NoFaults}, func(c *Cluster) error {
+	_, _, o := try(t, Config{Topics: []Topic{{Name: "orders", Partitions: 1}, {Name: "returns", Partitions: 1}}, Brokers: 1, Faults: NoFaults, Limit: 2 * time.Minute}, func(c *Cluster) error {
 		done := c.Effects("done")
 		services(c, done)
 		c.RunFor(15 * time.Second)

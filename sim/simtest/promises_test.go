@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -14,30 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/faults"
-	"trial/sim/simtest/internal/testrun"
 )
-
-// With the argument copierFlag the test binary is a program that copies orders to invoices.
-const copierFlag = "-copier"
-
-func init() {
-	if len(os.Args) < 3 || os.Args[1] != copierFlag {
-		return
-	}
-	cl, _ := kgo.NewClient(kgo.SeedBrokers(strings.Split(os.Args[2], ",")...), kgo.ConsumerGroup("g"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit())
-	for ctx := context.Background(); ; {
-		orders := cl.PollFetches(ctx).Records()
-		if os.Getenv("MISTAKE") != "" {
-			_ = cl.CommitRecords(ctx, orders...)
-		}
-		for _, r := range orders {
-			time.Sleep(100 * time.Millisecond)
-			cl.ProduceSync(ctx, &kgo.Record{Topic: "invoices", Value: fmt.Appendf(nil, `{"order":%q}`, r.Key)})
-			fmt.Printf("billed %s\n", r.Key)
-		}
-		_ = cl.CommitRecords(ctx, orders...)
-	}
-}
 
 var shopTopics = []Topic{{Name: "orders"}, {Name: "invoices"}, {Name: "dead"}}
 
@@ -45,31 +20,6 @@ func placeOrders(c *LiveCluster, n int) {
 	shop := c.Producer("shop")
 	shop.SendEvery(50*time.Millisecond, n, "orders", func(i int) (key, value string) { return fmt.Sprint("k", i), "order" })
 	c.Await(shop.Settled())
-}
-
-func TestAProgramIsAService(t *testing.T) {
-	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" && runtime.GOARCH != "arm64" {
-		t.Skip("programs need Linux on amd64 or arm64")
-	}
-	exe, _ := os.Executable()
-	run := func(variable string) testrun.Outcome {
-		return liveOutcome(t, Config{Topics: shopTopics}, func(c *LiveCluster) {
-			billed := c.Program("billing", 1, variable, exe, copierFlag, "{{brokers}}").Lines(`billed (\S+)`)
-			invoices := c.Topic("invoices", Field("order"))
-			placeOrders(c, 40)
-			c.Await(That("a line", func() bool { return billed.Count("k3") > 0 }))
-			c.Fault("kill billing-1 for 1s")
-			c.Calm()
-			invoices.AtLeastOnce(c.Acked("orders").By(Key))
-			billed.AtLeastOnce(c.Acked("orders").By(Key))
-		})
-	}
-	if o := run("MISTAKE="); o.Key() != "" {
-		t.Errorf("a correct program fails: %v", o.Fails)
-	}
-	if o := run("MISTAKE=commit"); o.Key() == "" || !strings.Contains(o.Fails[0].Text, "were lost") || !strings.Contains(o.Fails[0].Text, "billing-1 committed offset") {
-		t.Errorf("the mistake gives %v", o.Fails)
-	}
 }
 
 func TestPromisesOfTopicsAndRequests(t *testing.T) {
@@ -108,7 +58,7 @@ func TestPromisesOfTopicsAndRequests(t *testing.T) {
 			c.NoCrashLoop()
 		},
 	} {
-		o := liveOutcome(t, Config{Topics: shopTopics}, func(c *LiveCluster) {
+		o := liveOutcome(t, Config{Topics: shopTopics, Brokers: 1}, func(c *LiveCluster) {
 			invoices := c.Topic("invoices", Header("of"))
 			placeOrders(c, 3)
 			write(c, "invoices", "k0", "k1")
@@ -134,7 +84,7 @@ func TestARequestFollowsThoseThatHadSucceeded(t *testing.T) {
 			q.Begin("ann", "b")(200)
 		},
 	} {
-		o := liveOutcome(t, Config{Topics: shopTopics}, func(c *LiveCluster) {
+		o := liveOutcome(t, Config{Topics: shopTopics, Brokers: 1}, func(c *LiveCluster) {
 			q, effects := c.Requests(), c.Effects("events")
 			send(q)
 			for _, id := range []string{"a", "b", "c"} {

@@ -123,7 +123,7 @@ func TestAStoryHasEveryStepThatExplainsTheFailure(t *testing.T) {
 			consumed app orders-0@2`}},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			o, f := liveViolation(t, Config{Topics: []Topic{{Name: "orders"}, {Name: "bills"}}}, func(c *LiveCluster) {
+			o, f := liveViolation(t, Config{Topics: []Topic{{Name: "orders"}, {Name: "bills"}}, Limit: time.Minute}, func(c *LiveCluster) {
 				shop, parcels := c.Producer("shop"), c.Effects("parcels")
 				shop.Send("orders", "", "order 1")
 				c.Await(shop.Settled())
@@ -155,7 +155,7 @@ func abortOffset(c *LiveCluster, cl *kgo.Client, group, topic string, offset int
 
 func TestTheStoryOfACompactedRecord(t *testing.T) {
 	compacted := Topic{Name: "orders", Set: map[string]string{"cleanup.policy": "compact", "segment.ms": "1000", "min.cleanable.dirty.ratio": "0.01"}}
-	o, f := liveViolation(t, Config{Topics: []Topic{compacted}}, func(c *LiveCluster) {
+	o, f := liveViolation(t, Config{Topics: []Topic{compacted}, Brokers: 1, Limit: time.Minute}, func(c *LiveCluster) {
 		shop, parcels := c.Producer("shop"), c.Effects("parcels")
 		for _, value := range []string{"old", "new", "newer"} {
 			shop.Send("orders", "k", value)
@@ -169,7 +169,7 @@ func TestTheStoryOfACompactedRecord(t *testing.T) {
 }
 
 func TestTheStoryOfALostRecordWhoseOffsetWasUsedAgain(t *testing.T) {
-	cfg := Config{Topics: []Topic{{Name: "orders"}}, Set: map[string]string{"broker.session.timeout.ms": "3000"}}
+	cfg := Config{Topics: []Topic{{Name: "orders"}}, Set: map[string]string{"broker.session.timeout.ms": "3000"}, Limit: time.Minute}
 	o, f := liveViolation(t, cfg, func(c *LiveCluster) {
 		shop, parcels, leader := c.Producer("shop", Acks("1")), c.Effects("parcels"), c.Leader("orders", 0)
 		shop.Send("orders", "", "kept")

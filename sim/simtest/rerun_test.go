@@ -44,7 +44,7 @@ func killedAfterItsCommit(retries bool) func(*Cluster) error {
 
 func TestARerunWithoutTheKillSettlesTheCause(t *testing.T) {
 	for _, retries := range []bool{true, false} {
-		r, a, first := try(t, Config{Topics: orders, Brokers: 1, Faults: NoFaults}, killedAfterItsCommit(retries))
+		r, a, first := try(t, Config{Topics: orders, Brokers: 1, Faults: NoFaults, Limit: 2 * time.Minute}, killedAfterItsCommit(retries))
 		if !first.FirstLoss.NeedsRerun() || first.Fails[0].Told.CauseCode != "" {
 			t.Fatalf("one run cannot show the cause: %v", first.Fails)
 		}

@@ -3,8 +3,6 @@ package simtest
 import (
 	"context"
 	"log"
-	"os"
-	"os/exec"
 	"regexp"
 	"runtime"
 	"strings"
@@ -178,67 +176,5 @@ func TestAFunctionThatBlocksFails(t *testing.T) {
 	}
 	if _, _, o := try(t, cfg, withError(func(*Cluster) { time.Sleep(50 * time.Millisecond) })); o.Key() != "" {
 		t.Error(o.Fails)
-	}
-}
-
-func TestAnErrorOfTheTestingTCanBeWanted(t *testing.T) {
-	cfg := Config{Topics: orders, Brokers: 1, Idle: true, Seeds: 4, Parallel: true, WantFailure: "two"}
-	Run(t, cfg, func(c *Cluster) {
-		c.Service("app", 1, func(*Process) error { t.Errorf("two\nlines"); return nil })
-		c.RunFor(time.Second)
-	})
-}
-
-// These tests fail or skip, so TestTheTestingTReportsItsSeed runs them in another process.
-func TestReportsToT(t *testing.T) {
-	mode := os.Getenv("REPORT")
-	if mode == "" {
-		t.Skip("REPORT is not set")
-	}
-	seeds := Seeds(t, 4)
-	Run(t, Config{Topics: orders, Brokers: 1, Idle: true, Seeds: 4, Parallel: mode != "Fail"}, func(c *Cluster) {
-		switch {
-		case mode == "SkipAll":
-			t.Skip("not today")
-		case c.Seed() != seeds[2]:
-			t.Log("a plain line")
-		case mode == "Error":
-			t.Error("first\nsecond")
-		case mode == "Cleanup":
-			t.Cleanup(func() { c.Errorf("too late") })
-		case mode == "Wait":
-			t.Cleanup(func() { c.RunFor(time.Second) })
-		case mode == "Fail":
-			t.Fail()
-		case mode == "Skip":
-			t.Skip("not today")
-		}
-	})
-}
-
-func FuzzReportsToT(f *testing.F) {
-	if os.Getenv("REPORT") == "" {
-		f.Skip("REPORT is not set")
-	}
-	Fuzz(f, Config{Topics: orders, Brokers: 1, Idle: true, Seeds: 1}, func(*Cluster) { f.Error("first") })
-}
-
-func TestTheTestingTReportsItsSeed(t *testing.T) {
-	const twoPass = `(\s+--- PASS: TestReportsToT/0x\w+ \S+){2}\s+`
-	for _, x := range []struct{ test, mode, want string }{
-		{"Test", "Error", `scope_test.go:\d+: a plain line\n.*scope_test.go:\d+: first [^\n]*\n\s+second\n.*replay: SIM_SEED=.*` + twoPass + `--- FAIL`},
-		{"Test", "Fail", `replay: SIM_SEED=.*` + twoPass + `--- FAIL`},
-		{"Test", "Skip", `not today.*--- PASS: TestReportsToT \S+` + twoPass + `--- SKIP[^\n]*\s+--- PASS`},
-		{"Test", "Cleanup", `too late.*--- FAIL: TestReportsToT `},
-		{"Test", "Wait", `needs a running cluster.*--- FAIL: TestReportsToT `},
-		{"Test", "SkipAll", `--- SKIP: TestReportsToT `},
-		{"Fuzz", "Error", `scope_test.go:\d+: first .*replay: `},
-	} {
-		cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^"+x.test+"ReportsToT$")
-		cmd.Env = append(os.Environ(), "REPORT="+x.mode, "SIM_SEED=fixed", "SIM_RUNS=")
-		out, _ := cmd.CombinedOutput()                                                                  // the output has the verdict
-		if !regexp.MustCompile(`(?s)`+x.want).Match(out) || strings.Count(string(out), ": first") > 2 { // before and after shrinking
-			t.Errorf("%s %s: want %s in\n%s", x.test, x.mode, x.want, out)
-		}
 	}
 }

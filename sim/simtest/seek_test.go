@@ -20,7 +20,7 @@ type seeker struct {
 // loss returns the cause and the baseline entry of the service's failure.
 func (s seeker) loss(t *testing.T) (cause string, e baseline.Entry) {
 	t.Helper()
-	_, _, o := try(t, Config{Topics: []Topic{{Name: "orders", Partitions: 1}}, Brokers: 1, Faults: NoFaults}, func(c *Cluster) error {
+	_, _, o := try(t, Config{Topics: []Topic{{Name: "orders", Partitions: 1}}, Brokers: 1, Faults: NoFaults, Limit: 2 * time.Minute}, func(c *Cluster) error {
 		done, struck := c.Effects("done"), false
 		c.Service(s.name, 1, func(p *Process) error {
 			var in *consumer
@@ -81,7 +81,7 @@ func TestASeekToTheEndIsALossAndNoStall(t *testing.T) {
 
 func TestAnEntryForTheSeekOfOneServiceRejectsThatOfAnother(t *testing.T) {
 	restarting := func(victim string) baseline.Entry {
-		_, _, o := try(t, Config{Topics: []Topic{{Name: "billing"}, {Name: "shipping"}}, Brokers: 1, Faults: NoFaults}, func(c *Cluster) error {
+		_, _, o := try(t, Config{Topics: []Topic{{Name: "billing"}, {Name: "shipping"}}, Brokers: 1, Faults: NoFaults, Limit: 2 * time.Minute}, func(c *Cluster) error {
 			done := c.Effects("done")
 			for _, name := range []string{"billing", "shipping"} {
 				c.Service(name, 1, func(p *Process) error {

@@ -15,7 +15,7 @@ import (
 // shipping sends ten orders, and then lets franz-go work on them in a share group. It gives the order 7 an acknowledgement other
 // than accept.
 func shipping(t *testing.T, set map[string]string, seventh kgo.AckStatus, check func(*LiveCluster, *Effects)) (testrun.Outcome, *promise.Failure) {
-	cfg := Config{Topics: []Topic{{Name: "orders"}, {Name: "dlq.orders"}}, Groups: []Group{{Name: "shipping", Set: set}}, Brokers: 1}
+	cfg := Config{Topics: []Topic{{Name: "orders"}, {Name: "dlq.orders"}}, Groups: []Group{{Name: "shipping", Set: set}}, Brokers: 1, Limit: time.Minute}
 	return liveViolation(t, cfg, func(c *LiveCluster) {
 		shop, labels := c.Producer("shop"), c.Effects("labels")
 		shop.SendEvery(time.Millisecond, 10, "orders", func(i int) (key, value string) { return "", fmt.Sprint("order ", i) })

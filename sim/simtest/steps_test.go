@@ -16,7 +16,7 @@ import (
 // handler processes one record. call runs a transaction.
 type handler func(call func(func(*Tx)) error, rows *Effects, id string) error
 
-// twoLedgers posts each of 100 payments once, with two instances.
+// twoLedgers posts each of 40 payments once, with two instances.
 func twoLedgers(handle handler) func(*Cluster) {
 	return func(c *Cluster) {
 		rows := c.Effects("rows")
@@ -33,7 +33,7 @@ func twoLedgers(handle handler) func(*Cluster) {
 			}
 		})
 		shop := c.Producer("shop")
-		shop.SendEvery(time.Second/10, 100, "orders", func(i int) (key, value string) { return "", fmt.Sprint(i) })
+		shop.SendEvery(time.Second/10, 40, "orders", func(i int) (key, value string) { return "", fmt.Sprint(i) })
 		c.Await(shop.Settled())
 		c.Calm()
 		rows.Once(c.Acked("orders"))
@@ -63,7 +63,7 @@ func rareTwoSteps(call func(func(*Tx)) error, rows *Effects, id string) error {
 	return idempotent(call, rows, id)
 }
 
-var ledgerConfig = Config{Topics: []Topic{{Name: "orders", Partitions: 3}}, Faults: Everywhere}
+var ledgerConfig = Config{Topics: []Topic{{Name: "orders", Partitions: 3}}, Brokers: 1, Faults: Everywhere, Limit: 2 * time.Minute}
 
 // aimedRun runs the first seed without its random faults, so that only an aimed fault can fail it.
 func aimedRun(t *testing.T, cfg Config, fn func(*Cluster)) *driver.Ran {

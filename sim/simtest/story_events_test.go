@@ -295,17 +295,18 @@ func TestEveryLineOfAStoryIsAnEventOfItsRun(t *testing.T) {
 	for name, row := range map[string]struct {
 		cfg     Config
 		program func(*Cluster)
+		first   uint64 // a seed that fails, which saves the search for one
 	}{
-		"acks=1":         {storyConfig(Unbounded, "1"), crashAtFirstAck(effectWorker("1", false))},
-		"early commit":   {storyConfig(Everywhere, "2"), effectWorker("all", true)},
-		"offsets after":  {storyConfig(Everywhere, "2"), txnProcessor(afterTxn, "")},
-		"offsets before": {storyConfig(Everywhere, "2"), txnProcessor(beforeTxn, "", NewProtocol)},
+		"acks=1":         {storyConfig(Unbounded, "1"), crashAtFirstAck(effectWorker("1", false)), 1},
+		"early commit":   {storyConfig(Everywhere, "2"), effectWorker("all", true), 9},
+		"offsets after":  {storyConfig(Everywhere, "2"), txnProcessor(afterTxn, ""), 7},
+		"offsets before": {storyConfig(Everywhere, "2"), txnProcessor(beforeTxn, "", NewProtocol), 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			want, found := sweep.Runs(t, 1), 0
-			for seed := uint64(1); found < want; seed++ {
-				if seed > uint64(20*want) {
-					t.Fatalf("only %d of %d seeds fail", found, seed)
+			for seed := row.first; found < want; seed++ {
+				if seed-row.first == uint64(20*want) {
+					t.Fatalf("only %d of %d seeds fail", found, 20*want)
 				}
 				o, _ := runTold(t, row.cfg, seed, row.program)
 				if o.Key() == "" {

@@ -94,7 +94,7 @@ func txnProcessor(place commitPlace, fault string, options ...func(*GroupConfig)
 func storyConfig(faults Faults, minISR string) Config {
 	return Config{
 		Topics: []Topic{{Name: "orders", Partitions: 2}, {Name: "bills", Partitions: 2}},
-		Set:    map[string]string{"min.insync.replicas": minISR}, Faults: faults, FaultsFor: 12 * time.Second,
+		Set:    map[string]string{"min.insync.replicas": minISR}, Faults: faults, FaultsFor: 12 * time.Second, Limit: 2 * time.Minute,
 	}
 }
 

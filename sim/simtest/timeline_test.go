@@ -65,7 +65,7 @@ func TestTheTimelineOfATestFollowsTheWrongRecord(t *testing.T) {
 		})
 		billing.AtLeastOnce(c.Acked("orders"))
 	}
-	r := newRunner(t.Name(), Config{Topics: []Topic{{Name: "orders"}}}, fn)
+	r := newRunner(t.Name(), Config{Topics: []Topic{{Name: "orders"}}, Limit: time.Minute}, fn)
 	p, err := r.Config.PlanOf(1)
 	if err != nil {
 		t.Fatal(err)

@@ -27,9 +27,9 @@ type testBuild struct {
 
 var testBuilds = []testBuild{
 	{"amd64", "", func(string) bool { return true }},
-	{"amd64", "detruntime", func(pkg string) bool { return under(pkg, "sim/internal/process", "sim/bubble") }},
+	{"amd64", "detruntime", func(pkg string) bool { return under(pkg, "sim/internal/process", "tests/e2e/bubble") }},
 	{"amd64", "portable", func(pkg string) bool { return under(pkg, "disk/osdisk") }},
-	{"arm64", "", func(pkg string) bool { return under(pkg, "sim/linux/supervisor") }},
+	{"arm64", "", func(pkg string) bool { return under(pkg, "sim/linux/supervisor", "tests/e2e/supervisor") }},
 }
 
 // Suites reports tests that their folder does not select, and unit tests that start the go command.

@@ -33,7 +33,7 @@ type Link struct {
 	opened bool
 	store  *wiretap.StoreConn // nil until there is data of calls
 	inCall bool               // it has written since the last data arrived
-	writes writeFinder
+	writes WriteFinder
 	owes   bool // the response to a write
 }
 
@@ -72,7 +72,7 @@ func (l *Link) kindOf(data []byte) Kind {
 	isWrite := l.owes
 	l.owes = false
 	if l.store != nil {
-		isWrite = l.writes.sent(data) || l.store.AwaitsWrite()
+		isWrite = l.writes.Sent(data) || l.store.AwaitsWrite()
 	}
 	if isWrite {
 		return write

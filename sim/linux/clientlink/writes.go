@@ -9,9 +9,9 @@ import (
 	"golang.org/x/net/http2/hpack"
 )
 
-// writeFinder finds the ends of the requests that change data, in what a client of HTTP/1, HTTP/2 or gRPC sends. The zero value is at
+// WriteFinder finds the ends of the requests that change data, in what a client of HTTP/1, HTTP/2 or gRPC sends. The zero value is at
 // the beginning of a connection. It finds nothing in other protocols.
-type writeFinder struct {
+type WriteFinder struct {
 	rest []byte
 	over bool
 	// skip is the number of bytes up to the next head, chunk or frame, and completes says that they end a write.
@@ -44,8 +44,8 @@ func methodWrites(method string) bool {
 	return method == "PUT" || method == "POST" || method == "DELETE" || method == "PATCH"
 }
 
-// sent reads the next bytes, and reports whether they complete such a request.
-func (w *writeFinder) sent(b []byte) (completed bool) {
+// Sent reads the next bytes, and reports whether they complete such a request.
+func (w *WriteFinder) Sent(b []byte) (completed bool) {
 	if w.over {
 		return false
 	}
@@ -73,7 +73,7 @@ func (w *writeFinder) sent(b []byte) (completed bool) {
 	}
 }
 
-func (w *writeFinder) readHead() {
+func (w *WriteFinder) readHead() {
 	head, _, whole := bytes.Cut(w.rest, headEnd)
 	method := string(bytes.TrimSpace(httpMethod.Find(head)))
 	switch {
@@ -93,7 +93,7 @@ func (w *writeFinder) readHead() {
 	}
 }
 
-func (w *writeFinder) readChunk() {
+func (w *WriteFinder) readChunk() {
 	line, _, whole := bytes.Cut(w.rest, []byte("\r\n"))
 	size, err := strconv.ParseInt(string(chunkSize.Find(line)), 16, 64)
 	switch {
@@ -114,7 +114,7 @@ const (
 	endsStream, endsHeaders, padded, weighted  = 0x1, 0x4, 0x8, 0x20
 )
 
-func (w *writeFinder) readFrame() {
+func (w *WriteFinder) readFrame() {
 	if len(w.rest) < frameHead {
 		return
 	}
@@ -133,7 +133,7 @@ func (w *writeFinder) readFrame() {
 	}
 }
 
-func (w *writeFinder) readHeaders(stream uint32, flags byte, b []byte) {
+func (w *WriteFinder) readHeaders(stream uint32, flags byte, b []byte) {
 	if flags&padded != 0 && len(b) > 0 {
 		b = b[1:max(len(b)-int(b[0]), 1)]
 	}

@@ -70,6 +70,6 @@ func TestRulesAcceptCorrectRunsOfFranzGo(t *testing.T) {
 	t.Parallel()
 	detect.Resume(t)
 	const name = "TestRulesForExternalClientsAcceptCorrectRuns"
-	binary := usertest.Deterministic(t, "sim/bubble")
+	binary := usertest.Deterministic(t, "tests/e2e/bubble")
 	usertest.Folder{Dir: filepath.Dir(binary)}.Passes(t, "./bubble.test -test.v -test.run "+name).Match(t, `--- PASS: `+name+`/0 `)
 }

@@ -17,8 +17,8 @@ var twoHashes = regexp.MustCompile(`hashes of (two|the) runs: \[?\w+ \w+`)
 // With the patched runtime, franz-go must do the same in every process while brokers and group members are
 // killed. The number of threads and the garbage collector change the order of goroutines in other programs.
 func TestOneSeedIsOneRunInEveryProcess(t *testing.T) {
-	binary := usertest.Deterministic(t, "sim/bubble")
-	proxy := httptest.NewServer(http.NotFoundHandler()) // for the tests of sim/bubble/plain_net_test.go, which must not use it
+	binary := usertest.Deterministic(t, "tests/e2e/bubble")
+	proxy := httptest.NewServer(http.NotFoundHandler()) // for the tests of tests/e2e/bubble/plain_net_test.go, which must not use it
 	defer proxy.Close()
 	first := ""
 	for _, procs := range []string{"1", "2", "3", "4", "8"} {

@@ -15,8 +15,8 @@ import (
 	"trial/sim/simtest/internal/usercode"
 )
 
-// crashed adds the failure of a run whose process ended before the run did.
-func (p *Processes) crashed(o *testrun.Outcome, at clock.Instant, halt process.Halt, output, crash, status string) {
+// AddCrash adds the failure of a run whose process ended before the run did.
+func (p *Processes) AddCrash(o *testrun.Outcome, at clock.Instant, halt process.Halt, output, crash, status string) {
 	what, stacks := message(crash), usercode.Parse(crash)
 	if i := strings.LastIndex(output, "fatal error: "); i >= 0 && strings.HasPrefix(what, "goroutine ") {
 		what = message(output[i:]) // the runtime prints this line before it begins to write the crash file
@@ -130,8 +130,8 @@ var (
 	logLine    = regexp.MustCompile(`^\s+(\S+\.go:\d+): (.*)$`)
 )
 
-// outputOf returns the lines that the test and its services have printed.
-func outputOf(text, crash string, hasStacks bool) []string {
+// OutputOf returns the lines that the test and its services have printed.
+func OutputOf(text, crash string, hasStacks bool) []string {
 	if crash != "" {
 		text, _, _ = strings.Cut(text, crash[:min(len(crash), 200)])
 	}
@@ -190,6 +190,6 @@ var stackHead = regexp.MustCompile(`[Gg]oroutine \d+ `)
 // that the run has left standing, which is no failure.
 func failedInCleanup(o *testrun.Outcome, output string) {
 	if !stackHead.MatchString(output) {
-		o.Fails, o.Output = []testrun.Failure{{Key: testrun.FailedT, At: testrun.UnknownTime, Text: "the test failed"}}, append(o.Output, outputOf(output, "", false)...)
+		o.Fails, o.Output = []testrun.Failure{{Key: testrun.FailedT, At: testrun.UnknownTime, Text: "the test failed"}}, append(o.Output, OutputOf(output, "", false)...)
 	}
 }

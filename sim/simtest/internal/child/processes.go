@@ -113,7 +113,7 @@ func (p *Processes) start(dir string, a testrun.Attempt, late <-chan time.Time) 
 		return "", err
 	}
 	defer out.Close()
-	cmd := exec.Command(p.exe, childArgs(os.Args[1:], p.Name)...)
+	cmd := exec.Command(p.exe, Args(os.Args[1:], p.Name)...)
 	cmd.Dir = gotest.FirstDir
 	cmd.Env = append(firstEnv[:len(firstEnv):len(firstEnv)], envRun+"="+dir, "TMPDIR="+filepath.Join(dir, FolderTemp))
 	if a.Probe != nil {
@@ -164,8 +164,8 @@ var keptFlags = []string{"short", "parallel", "paniconexit0", "fullpath"}
 
 var testFlag = regexp.MustCompile(`^--?test\.([a-z0-9]+)(=.*)?$`)
 
-// childArgs returns the arguments of a process that runs only this test.
-func childArgs(args []string, test string) []string {
+// Args returns the arguments of a process that runs only this test.
+func Args(args []string, test string) []string {
 	out := []string{"-test.run=" + gotest.Exactly(test), "-test.v=true", "-test.count=1", "-test.timeout=0"}
 	for i := 0; i < len(args); i++ {
 		m := testFlag.FindStringSubmatch(args[i])
@@ -231,7 +231,7 @@ func (p *Processes) collect(a testrun.Attempt, dir, status string, ended error) 
 	}
 	if end != nil {
 		ofRun := text[:min(printed, len(text))]
-		o.Output = outputOf(string(ofRun), "", false)
+		o.Output = OutputOf(string(ofRun), "", false)
 		if cleanedUp > 0 {
 			failedInCleanup(&o, string(text[len(ofRun):min(cleanedUp, len(text))]))
 		}
@@ -239,7 +239,7 @@ func (p *Processes) collect(a testrun.Attempt, dir, status string, ended error) 
 		p.raced(&o, string(ofRun))
 		return o
 	}
-	o.Output = outputOf(string(text), string(crash), halt.PrintedStacks())
+	o.Output = OutputOf(string(text), string(crash), halt.PrintedStacks())
 	switch {
 	case errors.Is(ended, errLate) && len(crash) == 0:
 		o.Fails = append(o.Fails, testrun.Failure{Key: testrun.TimedOut, At: testrun.UnknownTime, Text: testrun.TooLong})
@@ -248,7 +248,7 @@ func (p *Processes) collect(a testrun.Attempt, dir, status string, ended error) 
 	case bytes.HasPrefix(crash, []byte("SIGQUIT")): // Go's runtime prints all stacks, and exits
 		o.Fails = append(o.Fails, killedBy("quit"))
 	default:
-		p.crashed(&o, readClock(filepath.Join(dir, fileClock)), halt, string(text), string(crash), status)
+		p.AddCrash(&o, readClock(filepath.Join(dir, fileClock)), halt, string(text), string(crash), status)
 	}
 	return o
 }

@@ -22,7 +22,7 @@ import (
 func (x *Executor) Conclude() {
 	t := x.t
 	t.Helper()
-	x.printWarnings(t)
+	x.PrintWarnings(t)
 	isSkipped := x.Skipped > 0 && x.Passes == 0 && !x.Search.HasEnded()
 	if !t.Failed() && !x.found && !isSkipped {
 		x.decide()
@@ -50,7 +50,7 @@ func (x *Executor) decide() {
 	if len(x.facts.Undone) == 0 && (len(f.Undone) == 0 || !s.HasEnded()) {
 		x.complain(f.Shortfalls)
 	}
-	f.Failed, f.Shortfalls, f.Strict, f.Warnings = f.Failed || t.Failed(), nil, x.Config.Strict, f.Warnings+len(x.warnings)
+	f.Failed, f.Shortfalls, f.Strict, f.Warnings = f.Failed || t.Failed(), nil, x.Config.Strict, f.Warnings+len(x.Warnings)
 	f.Join(x.facts)
 	switch v := verdict.Decide(f); {
 	case x.found:
@@ -89,7 +89,7 @@ func (x *Executor) remedy() string {
 
 func (x *Executor) strictText(f verdict.Facts) string {
 	reasons := xslices.Map(coverage.Texts(x.facts.Shortfalls), func(text string) string { return "INCOMPLETE: " + text })
-	if groups := report.GroupsOf(x.warnings); len(groups) > 0 {
+	if groups := report.GroupsOf(x.Warnings); len(groups) > 0 {
 		head := count(len(groups), "new warning")
 		if len(groups) > 1 {
 			head += " (go test -v shows all in full), of which the most serious is"
@@ -109,7 +109,7 @@ func (x *Executor) complain(shortfalls []verdict.Shortfall) {
 	if t.Failed() || x.found {
 		return
 	}
-	complaints := x.complaints(t)
+	complaints := x.Complaints(t)
 	if _, ended := s.BudgetEnded(); ended {
 		testcache.Avoid()
 		x.leaveOut(t, "timeout", "go test's -timeout stopped the test after "+count(x.Passes, "run")+"; raise -timeout to run the rest")
@@ -164,8 +164,8 @@ func (x *Executor) runWithoutFaults() {
 	r.Passed(x.t, in.Attempt, &o)
 }
 
-// complaints says why runs without a failure are no pass. What faults or chance may explain is a shortfall.
-func (r *Runner) complaints(t testing.TB) (list []verdict.Shortfall) {
+// Complaints says why runs without a failure are no pass. What faults or chance may explain is a shortfall.
+func (r *Runner) Complaints(t testing.TB) (list []verdict.Shortfall) {
 	t.Helper()
 	add := func(subject, text string, certain bool) {
 		t.Helper()
@@ -202,8 +202,8 @@ func (r *Runner) complaints(t testing.TB) (list []verdict.Shortfall) {
 	if risks := r.Durability.Risks; len(risks) > 0 && r.Config.Cluster().Mode == plan.Lossless {
 		add("unsafe settings", "no acknowledged record was lost, but these settings allow it: "+listRisks(risks), false)
 	}
-	if n := len(r.incomplete); n > 0 {
-		add(weakRuntime, fmt.Sprintf("not checked: %d of %s, which only the deterministic runtime can finish:\n  %s", n, count(n+r.Passes, "run"), strings.Join(r.incomplete, "\n  ")), n > r.Passes)
+	if n := len(r.Incomplete); n > 0 {
+		add(weakRuntime, fmt.Sprintf("not checked: %d of %s, which only the deterministic runtime can finish:\n  %s", n, count(n+r.Passes, "run"), strings.Join(r.Incomplete, "\n  ")), n > r.Passes)
 	}
 	return list
 }

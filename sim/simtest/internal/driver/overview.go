@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"trial/checks"
 	"trial/faults"
 	"trial/internal/data/xslices"
 	"trial/internal/file/atomicfile"
@@ -22,7 +21,6 @@ import (
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
 	"trial/sim/simtest/internal/testrun"
-	"trial/sim/simtest/internal/usercode"
 )
 
 // showAccepted adds the accepted mistakes of a run to the page of the test.
@@ -72,7 +70,7 @@ func (r *Runner) showFailure(in Input, o *testrun.Outcome, state overview.State,
 		}
 		s.Kind, s.Subject = string(promise.NotWorking), o.Key()
 	}
-	s.Warning, s.Rows, s.Promise = state == overview.Warned, []string{cmp.Or(in.name, coverage.WithoutFaults)}, cmp.Or(o.BrokenClaim, checkOf(o.Key()))
+	s.Warning, s.Rows, s.Promise = state == overview.Warned, []string{cmp.Or(in.name, coverage.WithoutFaults)}, cmp.Or(o.BrokenClaim, testrun.CheckOf(o.Key()))
 	s.AddText("Further failures", xslices.Map(o.Fails[1:], testrun.Failure.String)...)
 	s.AddText("Faults", o.FaultsExcept(0, 0, nil))
 	s.AddText("Stacks", o.Stack...)
@@ -83,22 +81,9 @@ func (r *Runner) showFailure(in Input, o *testrun.Outcome, state overview.State,
 	r.shown.Stories = append(r.shown.Stories, s)
 }
 
-// checkOf names the check that has failed with a key, for the page's list of guarantees. It is "" for a crash or a misuse.
-func checkOf(key string) string {
-	switch {
-	case key == testrun.LosslessKey:
-		return "Config.Lossless"
-	case checks.RuleTitle(key) != key:
-		return "rule " + checks.RuleTitle(key)
-	case key == usercode.Position.FindString(key):
-		return "the check at " + key
-	}
-	return ""
-}
-
 // warnOfFailed adds the warning of a failed run that does not fail the test, and returns its text. It repeats that run for its timeline.
 func (r *Runner) warnOfFailed(t testing.TB, in Input, o *testrun.Outcome, w report.Warning) string {
-	r.warnings = append(r.warnings, w)
+	r.Warnings = append(r.Warnings, w)
 	if gotest.KeepsArtifacts() {
 		files := r.files(t, in.Plan.Seed, in.Variables())
 		if r.repeats() && r.shown.HasRoom(true) {

@@ -41,7 +41,7 @@ func runnerOfCase(x *testrun.Test) *Runner {
 				return
 			}
 			if r.emptyCases == r.Passes && r.Passes > 1 { // rapid has failed the test, without the reason
-				for _, complaint := range r.complaints(c.Test) {
+				for _, complaint := range r.Complaints(c.Test) {
 					c.Test.Log(escape.Text(complaint.Text))
 				}
 			}

@@ -48,7 +48,7 @@ func (x *Executor) PassText() string {
 	if w := x.weak; w.uninjected > 0 {
 		text += fmt.Sprintf("; in %d of them a fault of the test was not injected, such as %q", w.uninjected, w.example)
 	}
-	if n := x.weak.unchecked + len(x.incomplete) + x.Skipped; n > 0 {
+	if n := x.weak.unchecked + len(x.Incomplete) + x.Skipped; n > 0 {
 		text += "; not checked: " + count(n, "more run")
 	}
 	res := x.result(false)

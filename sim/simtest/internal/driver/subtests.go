@@ -110,7 +110,7 @@ func (x *Executor) tellRun(judged *search.Outcome) {
 		x.skip, x.Skipped = cmp.Or(strings.TrimSpace(strings.Join(o.Output, "\n")), judged.Missed), x.Skipped+1
 	case o.Key() == testrun.ClientLock:
 		x.showRun(in, o, overview.Unchecked)
-		x.incomplete = append(x.incomplete, in.name+": "+o.Fails[0].String())
+		x.Incomplete = append(x.Incomplete, in.name+": "+o.Fails[0].String())
 		x.skip = fmt.Sprintf("not checked, because the standard Go runtime cannot finish this run: %v\nreplay: %s", o.Fails[0], x.replayLine(in))
 	case judged.EndAccepted:
 		if judged.Excused && !o.Complete {

@@ -19,38 +19,38 @@ import (
 
 // totals is what the runs of one test have shown so far.
 type totals struct {
-	account    coverage.Account[*testrun.Failure]
-	claims     []testrun.Claim // the first one of each name
-	Passes     int
-	weak       weakPasses
-	Complete   int // passes with all rules
-	Screening  screening
-	emptyCases int    // passed cases of rapid that had no records
-	firstSeed  uint64 // the seed of the first run that passed
-	occurred   testrun.Tally
-	hasTargets bool // for the faults of services
-	hasServers bool // a run has used a real server
-	weakAcks   bool
-	Unshared   []string       // Seen.SkippedShares of the first run that has any
-	incomplete []string       // runs that Go's own runtime could not complete, each with the reason
-	Skipped    int            // runs
-	facts      verdict.Facts  // beside those of the search
-	file       *baseline.List // see mistakes
-	accepted   []string       // the ids of baseline entries, once for each run that needed one
-	offers     baseline.List
-	warnings   []report.Warning
-	warned     []string    // the lines that were printed
-	calls      []*caseCall // of gen.Run
-	examined   []string    // the kinds of survivors, once for each examined run, and the subjects of their shortfalls
-	blamed     sync.Map    // see blameVariables
-	references keptReferences
-	shown      overview.Evidence
-	repairs    repairTotals
-	Ignored    ignoredInput
-	Durability DurabilityTotals
-	progress   shrinkProgress
-	tiny       []string // Seen.TinyDurations of all runs
-	toldTiny   bool     // a report has named them
+	account      coverage.Account[*testrun.Failure]
+	claims       []testrun.Claim // the first one of each name
+	Passes       int
+	weak         weakPasses
+	Complete     int // passes with all rules
+	Screening    screening
+	emptyCases   int    // passed cases of rapid that had no records
+	firstSeed    uint64 // the seed of the first run that passed
+	occurred     testrun.Tally
+	hasTargets   bool // for the faults of services
+	hasServers   bool // a run has used a real server
+	weakAcks     bool
+	Unshared     []string       // Seen.SkippedShares of the first run that has any
+	Incomplete   []string       // runs that Go's own runtime could not complete, each with the reason
+	Skipped      int            // runs
+	facts        verdict.Facts  // beside those of the search
+	file         *baseline.List // see mistakes
+	accepted     []string       // the ids of baseline entries, once for each run that needed one
+	offers       baseline.List
+	Warnings     []report.Warning
+	WarningLines []string    // those that were printed
+	calls        []*caseCall // of gen.Run
+	examined     []string    // the kinds of survivors, once for each examined run, and the subjects of their shortfalls
+	blamed       sync.Map    // see blameVariables
+	references   keptReferences
+	shown        overview.Evidence
+	repairs      repairTotals
+	Ignored      ignoredInput
+	Durability   DurabilityTotals
+	progress     shrinkProgress
+	tiny         []string // Seen.TinyDurations of all runs
+	toldTiny     bool     // a report has named them
 }
 
 // weakPasses counts the runs that have passed without testing what the function asks for.
@@ -105,7 +105,7 @@ func (r *Runner) Passed(t testing.TB, a testrun.Attempt, o *testrun.Outcome) {
 func (r *Runner) warnOfGap(t testing.TB, s verdict.Shortfall) {
 	t.Helper()
 	text := "INCOMPLETE: " + s.Text
-	if !slices.Contains(r.warned, text) {
+	if !slices.Contains(r.WarningLines, text) {
 		r.showFinding(text, string(baseline.Incomplete), s.Subject, true)
 	}
 	r.printWarning(t, text)

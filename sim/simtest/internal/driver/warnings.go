@@ -50,16 +50,16 @@ func (r *Runner) warnOfPassed(t testing.TB, in Input, x exits.Warning) {
 	t.Helper()
 	x.Scenario, x.Replay = in.name, r.replayLine(in)
 	w := search.WarningOf(x)
-	r.warnings, r.shown.Stories = append(r.warnings, w), append(r.shown.Stories, overview.StoryOfWarning(w))
+	r.Warnings, r.shown.Stories = append(r.Warnings, w), append(r.shown.Stories, overview.StoryOfWarning(w))
 	if testing.Verbose() {
 		t.Log(escape.Text(w.Lines("").String()))
 	}
 }
 
-// printWarnings prints one warning for each cause.
-func (r *Runner) printWarnings(t testing.TB) {
+// PrintWarnings prints one warning for each cause.
+func (r *Runner) PrintWarnings(t testing.TB) {
 	t.Helper()
-	for _, group := range report.GroupsOf(r.warnings) {
+	for _, group := range report.GroupsOf(r.Warnings) {
 		if w := group.Summary(); testing.Verbose() { // the details are beside its run
 			r.printWarning(t, w.Headline)
 		} else {
@@ -71,10 +71,10 @@ func (r *Runner) printWarnings(t testing.TB) {
 // printWarning prints a line once. Without -v, go test drops the log of a test that passes.
 func (r *Runner) printWarning(t testing.TB, text string) {
 	t.Helper()
-	if slices.Contains(r.warned, text) {
+	if slices.Contains(r.WarningLines, text) {
 		return
 	}
-	r.warned = append(r.warned, text)
+	r.WarningLines = append(r.WarningLines, text)
 	if testing.Verbose() {
 		t.Log("warning: " + escape.Text(text))
 	} else {

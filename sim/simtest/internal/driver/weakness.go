@@ -38,7 +38,7 @@ func (r *Runner) IsFinding(a testrun.Attempt, o *testrun.Outcome, run func(testr
 func (x *Executor) tellFinding(t testing.TB, judged *search.Outcome) {
 	t.Helper()
 	in, o := RanOf(judged).In, &RanOf(judged).Outcome
-	isFirst := !slices.ContainsFunc(x.warnings, isAboutKafka)
+	isFirst := !slices.ContainsFunc(x.Warnings, isAboutKafka)
 	if isFirst && x.Config.Strict && !in.final && x.Config.ShrinkRuns > 0 && x.repeats() {
 		if small, again, _ := x.Shrink(judged, x.RepeatWhole); again != nil && again.Key() == o.Key() {
 			in.Attempt, o = small, again

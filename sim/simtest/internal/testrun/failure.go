@@ -3,11 +3,13 @@ package testrun
 import (
 	"strings"
 
+	"trial/checks"
 	"trial/clock"
 	"trial/sim/service/baseline"
 	"trial/sim/service/identity"
 	"trial/sim/service/overview"
 	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/usercode"
 )
 
 // Failure is one failed check. Shrinking looks for a failure with the same key.
@@ -127,4 +129,17 @@ func OwnMistake(place string, faults Tally) baseline.Entry {
 // FailedWith returns the outcome of a run that has nothing but a failure.
 func FailedWith(key string, at clock.Instant, text string) Outcome {
 	return Outcome{Journal: Journal{Fails: []Failure{{Key: key, At: at, Text: text}}}}
+}
+
+// CheckOf names the check that has failed with a key, for the page's list of guarantees. It is "" for a crash or a misuse.
+func CheckOf(key string) string {
+	switch {
+	case key == LosslessKey:
+		return "Config.Lossless"
+	case checks.RuleTitle(key) != key:
+		return "rule " + checks.RuleTitle(key)
+	case key == usercode.Position.FindString(key):
+		return "the check at " + key
+	}
+	return ""
 }
