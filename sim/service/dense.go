@@ -221,7 +221,15 @@ func (s *Search) dense() *denseRounds {
 	if s.rounds != nil {
 		return s.rounds
 	}
-	d := &denseRounds{whole: s.Setting.spaceOf(s.Map, rare), odd: xslices.Filter(s.Setting.Situations(s.Map, s.Seed, false), Situation.isOddAlone)}
+	return s.denseFor(s.Setting.Situations(s.Map, s.Seed, false))
+}
+
+// denseFor is dense for a caller that already has the rows of the present map.
+func (s *Search) denseFor(table []Situation) *denseRounds {
+	if s.rounds != nil {
+		return s.rounds
+	}
+	d := &denseRounds{whole: s.Setting.spaceOf(s.Map, rare), odd: xslices.Filter(table, Situation.isOddAlone)}
 	s.rounds = d
 	p := s.Setting.spaceOf(s.Map, likely)
 	if len(p) < 2 || s.Setting.hasOnlyClusters() { // the scenarios of a cluster already combine faults

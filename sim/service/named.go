@@ -17,13 +17,15 @@ var incidental = regexp.MustCompile(`:\d+\b|\bn\d+\b`)
 
 // MeansSame reports whether two names or titles of situations differ only in line numbers and brokers.
 func MeansSame(a, b string) bool {
-	return incidental.ReplaceAllString(storedName(a), "#") == incidental.ReplaceAllString(storedName(b), "#")
+	return essenceOf(a) == essenceOf(b)
 }
+
+func essenceOf(name string) string { return incidental.ReplaceAllString(storedName(name), "#") }
 
 // like returns the situations whose names differ from one only in incidental parts. That with the same name is the first.
 func like(list []Situation, name string) []Situation {
-	same := xslices.Filter(list, func(x Situation) bool { return x.Name == name })
-	return append(same, xslices.Filter(list, func(x Situation) bool { return x.Name != name && MeansSame(x.Name, name) })...)
+	same, essence := xslices.Filter(list, func(x Situation) bool { return x.Name == name }), essenceOf(name)
+	return append(same, xslices.Filter(list, func(x Situation) bool { return x.Name != name && essenceOf(x.Name) == essence })...)
 }
 
 // expected lists the situations with those that appear when later runs show more of a member of a group, such as a late commit.

@@ -18,8 +18,8 @@ const quickLength = 10
 func (s Situation) Quick() bool { return s.quick }
 
 // markQuick marks the quick list among the situations of a map, and makes it a part of the short list.
-func (s *Setting) markQuick(m *Map, list []Situation) {
-	names, ofVersion1 := s.quickNames(m), s.firstNames(*m, m.Services...)
+func (s *Setting) markQuick(m *Map, list []Situation, parsed parsedRows) {
+	names, ofVersion1 := s.quickNames(m, parsed), s.firstNames(*m, parsed, m.Services...)
 	for i := range list {
 		x := &list[i]
 		x.quick = x.quick || !x.Advisory && slices.Contains(names, x.Name)
@@ -30,28 +30,28 @@ func (s *Setting) markQuick(m *Map, list []Situation) {
 	}
 }
 
-func (s *Setting) quickNames(m *Map) (names []string) {
+func (s *Setting) quickNames(m *Map, parsed parsedRows) (names []string) {
 	onTrial := xslices.Filter(m.Services, func(v Service) bool { return slices.Contains(s.Machines, v.Machines[0]) })
 	if len(onTrial) == 0 {
-		return s.firstNames(*m)
+		return s.firstNames(*m, parsed)
 	}
 	undeployed := *s
 	undeployed.Deployed = nil
 	for _, v := range onTrial {
 		for _, part := range append(v.withEachDependency(), v.plain()) {
-			names = append(names, undeployed.firstNames(*m, part)...)
+			names = append(names, undeployed.firstNames(*m, parsed, part)...)
 		}
 		if len(s.Deployed) > 0 {
-			names = append(names, s.firstNames(*m, v.plain())...)
+			names = append(names, s.firstNames(*m, parsed, v.plain())...)
 		}
 	}
 	return names
 }
 
 // firstNames returns the first required situations of a map that has only some services. Their names depend on no seed.
-func (s *Setting) firstNames(m Map, only ...Service) []string {
+func (s *Setting) firstNames(m Map, parsed parsedRows, only ...Service) []string {
 	m.Services = only
-	l := &lister{Setting: s, Map: &m, Stream: engine.NewStream(0, "service/quick"), forQuick: true}
+	l := &lister{Setting: s, Map: &m, Stream: engine.NewStream(0, "service/quick"), forQuick: true, parsed: parsed}
 	l.addRows()
 	sortByLevel(l.list)
 	s.putHeadFirst(l.list)

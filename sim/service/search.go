@@ -149,7 +149,7 @@ func (s *Search) mixOddRecords(list []Situation, yield func(Stage) bool) {
 // all returns the rows of the table for the present map. The dense rounds follow the likely ones.
 func (s *Search) all() []Situation {
 	list := s.Setting.Situations(s.Map, s.Seed, false)
-	return s.sized(slices.Insert(list, xslices.Count(list, Situation.Likely), s.dense().listed...), false)
+	return s.sized(slices.Insert(list, xslices.Count(list, Situation.Likely), s.denseFor(list).listed...), false)
 }
 
 // Planned returns how many situations will have had a run after a stage that begins now, and after the later ones.

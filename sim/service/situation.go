@@ -68,9 +68,9 @@ type Situation struct {
 // Situations lists what the services of a map can meet, the likeliest first. The seed only chooses the times and the replicas.
 // A second try has other times and other replicas, and waits longer for moments.
 func (s *Setting) Situations(m *Map, seed uint64, secondTry bool) []Situation {
-	l := &lister{Setting: s, Map: m, Stream: engine.NewStream(seed, "service/situations"), seed: seed, secondTry: secondTry}
+	l := &lister{Setting: s, Map: m, Stream: engine.NewStream(seed, "service/situations"), seed: seed, secondTry: secondTry, parsed: parsedRows{}}
 	l.addRows()
-	s.markQuick(m, l.list)
+	s.markQuick(m, l.list, l.parsed)
 	sortByLevel(l.list)
 	bound(l.list)
 	sortByLevel(l.list)
@@ -137,6 +137,7 @@ type lister struct {
 	seed      uint64
 	secondTry bool
 	forQuick  bool // it lists only the likely, required rows
+	parsed    parsedRows
 }
 
 // require adds a situation that every correct service survives, if its faults are allowed. In them {A} and {B} stand for two replicas
@@ -185,7 +186,7 @@ func (l *lister) addAs(x Situation, text string) {
 	if l.of != nil {
 		x.Service, x.Name = l.of.Name, l.of.Name+": "+x.Name
 	}
-	round := l.of.roundOf(text, replica)
+	round := l.parsed.get(l.of.withMachines(text, replica))
 	if !round.StartsEmpty() { // its faults must meet the very first records
 		round = round.Shifted(from)
 	}
@@ -211,18 +212,41 @@ func (l *lister) addAs(x Situation, text string) {
 
 // roundOf reads the faults of a row, in which {A} is a given replica. It returns nil if the service has too few. s is nil for shared rows.
 func (s *Service) roundOf(text string, replica int) Round {
-	if s != nil {
-		machines, n := s.Machines, len(s.Machines)
-		if n == 1 && strings.Contains(text, "{B}") {
-			return nil
-		}
-		others := slices.Delete(slices.Clone(machines), replica%n, replica%n+1)
-		text = strings.ReplaceAll(text, "{others}", strings.Join(others, ", "))
-		text = strings.NewReplacer("{A}", machines[replica%n], "{B}", machines[(replica+1)%n], "{all}", strings.Join(machines, ", ")).Replace(text)
+	return parseRow(s.withMachines(text, replica))
+}
+
+func (s *Service) withMachines(text string, replica int) string {
+	if s == nil {
+		return text
 	}
+	machines, n := s.Machines, len(s.Machines)
+	if n == 1 && strings.Contains(text, "{B}") {
+		return ""
+	}
+	others := slices.Delete(slices.Clone(machines), replica%n, replica%n+1)
+	text = strings.ReplaceAll(text, "{others}", strings.Join(others, ", "))
+	text = strings.ReplaceAll(text, "{all}", strings.Join(machines, ", "))
+	text = strings.ReplaceAll(text, "{A}", machines[replica%n])
+	return strings.ReplaceAll(text, "{B}", machines[(replica+1)%n])
+}
+
+func parseRow(text string) Round {
 	rounds, err := ParseSchedule(text, func(string, faults.Fault) error { return nil })
 	must.Hold(err == nil, "a fault scenario cannot be parsed: %v", err)
 	return rounds[0]
+}
+
+// parsedRows has rounds by their text, or is nil. The quick list reads the table several times, and parsing takes most of that time.
+type parsedRows map[string]Round
+
+func (p parsedRows) get(text string) Round {
+	round, has := p[text]
+	if !has {
+		if round = parseRow(text); p != nil {
+			p[text] = round
+		}
+	}
+	return slices.Clone(round)
 }
 
 // allows reports whether a fault is of a selected kind, and possible.
@@ -236,7 +260,7 @@ func (l *lister) allows(f faults.Fault) bool {
 	if IsEvent(f) && !OfPlatform(f) {
 		return l.Has(AllFaults) && slices.Contains(l.Events, f.Action) && (f.Action != AddReplica || !l.of.Alone)
 	}
-	return l.Has(l.KindOf(f)) && (l.Possible == nil || l.Possible(f))
+	return (l.Has(AllFaults) || l.Has(l.KindOf(f))) && (l.Possible == nil || l.Possible(f))
 }
 
 // The classes of the fault refuse for the endpoint and for HTTP services.

@@ -41,7 +41,12 @@ const (
 
 // reword applies the first wording that matches the whole text.
 func reword(text string, to direction) string {
-	for _, table := range [][]wording{fixedTitles, composedTitles, patternTitles} {
+	for _, w := range fixedTitles {
+		if w[1-to] == text {
+			return w[to]
+		}
+	}
+	for _, table := range [][]wording{composedTitles, patternTitles} {
 		for _, w := range table {
 			if found, ok := matchPattern(w[1-to], text); ok {
 				for i := 0; i < len(found); i += 2 {

@@ -172,9 +172,9 @@ func generateString(s *jsonschema.Schema, name string, g *generator) string {
 			return text
 		}
 	}
-	text := g.text(name)
-	text += strings.Repeat(" ", max(limit(s.MinLength, 0)-utf8.RuneCountInString(text), 0))
-	return strings.ReplaceAll(text[max(len(text)-limit(s.MaxLength, len(text)), 0):], " ", "-")
+	text := strings.ReplaceAll(g.text(name), " ", "-")
+	text += strings.Repeat("-", max(limit(s.MinLength, 0)-utf8.RuneCountInString(text), 0))
+	return text[max(len(text)-limit(s.MaxLength, len(text)), 0):]
 }
 
 // generateNumber returns n, or else a number near the limits of the schema.

@@ -26,6 +26,7 @@ type Array struct {
 	sizes     []int
 	conflicts func(a, b Value) bool
 	groups    []group
+	groupsOf  [][]group // by dimension
 	missing   int
 }
 
@@ -37,7 +38,7 @@ type group struct {
 
 // New returns an array without rows. sizes has the number of values of each dimension, and strength that of a tuple.
 func New(sizes []int, strength int, conflicts func(a, b Value) bool) *Array {
-	a := &Array{sizes: sizes, conflicts: conflicts}
+	a := &Array{sizes: sizes, conflicts: conflicts, groupsOf: make([][]group, len(sizes))}
 	for _, dimensions := range subsets(len(sizes), min(strength, len(sizes))) {
 		tuples := 1
 		for _, d := range dimensions {
@@ -51,6 +52,9 @@ func New(sizes []int, strength int, conflicts func(a, b Value) bool) *Array {
 			}
 		}
 		a.groups = append(a.groups, g)
+		for _, d := range dimensions {
+			a.groupsOf[d] = append(a.groupsOf[d], g)
+		}
 	}
 	return a
 }
@@ -109,8 +113,10 @@ func (a *Array) fits(r Row, d int) bool {
 func (a *Array) Missing() int { return a.missing }
 
 // gain returns the number of missing tuples in a row.
-func (a *Array) gain(r Row) (n int) {
-	for _, g := range a.groups {
+func (a *Array) gain(r Row) int { return a.gainIn(a.groups, r) }
+
+func (a *Array) gainIn(groups []group, r Row) (n int) {
+	for _, g := range groups {
 		if g.missing[a.place(g, r)] {
 			n++
 		}
@@ -182,7 +188,7 @@ func (a *Array) improve(r Row, d int, random *engine.Stream) {
 	best, most, from := 0, -1, random.Pick(a.sizes[d])
 	for i := range a.sizes[d] {
 		r[d] = (from + i) % a.sizes[d]
-		if gain := a.gain(r); gain > most && a.fits(r, d) {
+		if gain := a.gainIn(a.groupsOf[d], r); gain > most && a.fits(r, d) { // the other groups gain the same with each value
 			best, most = r[d], gain
 		}
 	}
