@@ -19,8 +19,8 @@ const mostFaults = 10
 // inputEvents may stand beside any fault.
 var inputEvents = []faults.Action{Burst, Silence, LargeRecords, HotKey, VariedRecord, ConcurrentCopies, EndLoad, EndHalfLoad}
 
-// survivable reports whether a round that is made of required situations is possible, and whether it is required, too.
-func (s *Search) survivable(round Round) bool {
+// Survivable reports whether a round that is made of required situations is possible, and whether it is required, too.
+func (s *Search) Survivable(round Round) bool {
 	return (&lister{Setting: s.Setting, Map: s.Map}).survivable(round)
 }
 

@@ -43,7 +43,7 @@ func (s *Search) beginFurther() {
 	if s.Shard.Of > 0 {
 		s.random = engine.NewStream(s.Seed, fmt.Sprint("service/further/", s.Kept, s.Shard))
 	}
-	s.Kept = xslices.Filter(s.Kept, s.survivable)
+	s.Kept = xslices.Filter(s.Kept, s.Survivable)
 	for _, x := range s.Shard.own(slices.DeleteFunc(s.all(), func(x Situation) bool { return x.Advisory })) {
 		if r := s.Coverage.Of(x); r == nil || r.Result == NotTried && !s.Selection.has(x) {
 			s.listed = append(s.listed, x)

@@ -75,7 +75,7 @@ func (s *Search) learnHandlers(run *observed) {
 	if _, isProbe := h.probes[run.Name]; isProbe {
 		h.probes[run.Name] = run.Reactions
 	}
-	mayBeParent := !run.Advisory && !run.aimed && s.survivable(run.Round)
+	mayBeParent := !run.Advisory && !run.aimed && s.Survivable(run.Round)
 	for _, g := range run.Guards {
 		a := handlerAim{Guard: g}
 		if g.At > 0 && !mayBeParent {
@@ -154,10 +154,10 @@ func (s *Search) situationsAfter(a handlerAim, like Situation, name string, w fa
 	probe.Name, probe.Round = a.parent.Name+"; "+name, a.withFaultAt(w.fault)
 	kill := faults.Fault{At: clock.Instant(clock.Ms(a.At.Ms()) + wayLasts), Action: faults.Kill, Left: []faults.Target{{Node: a.Machine}}, For: clock.Second}
 	like.Name, like.Round = probe.Name+endings[0].name, append(slices.Clone(probe.Round), kill).sorted()
-	if s.survivable(like.Round) {
+	if s.Survivable(like.Round) {
 		ended = [][]Situation{{like}}
 	}
-	return probe, ended, s.survivable(probe.Round)
+	return probe, ended, s.Survivable(probe.Round)
 }
 
 // atGuards returns all situations that may aim at some guards. The parent is empty for those of the work.

@@ -28,7 +28,7 @@ func (s *Search) Lacks() string {
 	}
 	var names []string
 	for _, x := range s.asPrograms().Selected() {
-		names = xslices.Union(names, xslices.Map(x.Round, s.lack))
+		names = xslices.Union(names, xslices.Map(x.Round, s.Lack))
 	}
 	names = slices.DeleteFunc(names, func(name string) bool { return name == "" })
 	if len(names) == 0 {
@@ -54,8 +54,8 @@ func (s *Search) asPrograms() *Search {
 	return &Search{Setting: &setting, Map: &m, Seed: s.Seed, Selection: s.Selection}
 }
 
-// lack returns the name of an entry that this search cannot have, or "".
-func (s *Search) lack(f faults.Fault) string {
+// Lack returns the name of an entry that this search cannot have, or "".
+func (s *Search) Lack(f faults.Fault) string {
 	name := where.Of(s.Setting.Executor, f.Action).Name
 	switch isEvent := slices.Contains(events, f.Action); {
 	case isEvent && len(s.Map.Events) == 0:

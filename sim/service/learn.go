@@ -33,7 +33,7 @@ func (s *Search) learn(run *observed) {
 			firstNew = cmp.Or(firstNew, r.key())
 		}
 	}
-	if firstNew != "" && run.Further && !run.Likely() && !run.Advisory && s.OnNew != nil && s.survivable(run.Round) {
+	if firstNew != "" && run.Further && !run.Likely() && !run.Advisory && s.OnNew != nil && s.Survivable(run.Round) {
 		s.OnNew(firstNew, run.Round)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"trial/internal/data/xslices"
+	"trial/internal/must"
 )
 
 // ruleOfName has the rules by the names in the table. children has the known names below each path of the table.
@@ -17,8 +18,10 @@ var ruleOfName, children = indexRules()
 
 func indexRules() (map[string]*rule, map[string][]string) {
 	byName, below := map[string]*rule{}, map[string][]string{}
-	for i := range rules {
-		for _, name := range rules[i].fields {
+	for i, r := range rules {
+		must.Hold((r.effect == assumed) == (r.subject != nil), "the rule for %s has the wrong subject", r.fields[0])
+		for _, name := range r.fields {
+			must.Hold(byName[name] == nil && (len(name) <= longestPrefix || !strings.HasSuffix(name, "*")), "%s has two rules, or is too long", name)
 			byName[name] = &rules[i]
 			for k := strings.LastIndexByte(name, '.'); k > 0; k = strings.LastIndexByte(name, '.') {
 				if !slices.Contains(below[name[:k]], name[k+1:]) {

@@ -93,7 +93,7 @@ func askCluster(e plan.Engine, brokers int32, folder string) (*plan.Offer, error
 	}
 	saved := ""
 	if folder != "" && logs != nil && (err != nil || s.Broken != nil) {
-		saved = saveLogs(folder, s.w.Plan, logs)
+		saved = SaveLogs(folder, s.w.Plan, logs)
 	}
 	if err != nil {
 		return nil, errors.New(escape.Text(strings.TrimSpace(err.Error() + s.lastLines(logs) + "\n" + saved)))

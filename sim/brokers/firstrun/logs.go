@@ -11,9 +11,9 @@ import (
 	"trial/sim/cluster/world"
 )
 
-// saveLogs writes the output of each machine, and returns a line that says where. Each size of a cluster has its own folder,
+// SaveLogs writes the output of each machine, and returns a line that says where. Each size of a cluster has its own folder,
 // because a run with one node follows a failed one with more.
-func saveLogs(root string, p *plan.Plan, logs []world.Log) string {
+func SaveLogs(root string, p *plan.Plan, logs []world.Log) string {
 	dir := filepath.Join(root, fmt.Sprint("first-run-", len(p.Hosts())))
 	err := os.MkdirAll(dir, 0o755)
 	for i, name := range plan.LogNames(p) {

@@ -268,6 +268,9 @@ func (s *Session) load(text string) error {
 	return s.begin(Entry{Plan: p}, own)
 }
 
+// Hash returns that of the events up to the present instant.
+func (s *Session) Hash() uint64 { return s.stage.Hash() }
+
 // Plan returns the session as a plan: simrun replay has the same events. Actions of a loaded plan that are still to
 // come stay in it.
 func (s *Session) Plan() plan.Plan {

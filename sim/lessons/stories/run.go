@@ -148,6 +148,11 @@ func (r *Run) rackOf(broker string) string {
 	return r.Plan.Node(int32(slices.Index(r.Plan.BrokerNames(), broker)) + 1).Rack
 }
 
+// ConsumerErr returns the error with which a consumer has left its group for good, or nil.
+func (r *Run) ConsumerErr() error {
+	return cmp.Or(xslices.Map(r.end().members, func(m member) error { return m.err })...)
+}
+
 // end returns the state at the end of the story.
 func (r *Run) end() phase { return r.phases[len(r.phases)-1] }
 

@@ -21,7 +21,7 @@ import (
 // that show the violation, and the log.
 func (t *teller) fromRequests() Story {
 	v := t.v
-	e := findEvidence(t.r, v)
+	e := FindEvidence(t.r, v, xslices.Filter(t.r.Requests(0, clock.Never), func(q recording.Request) bool { return q.From > t.r.Plan.Brokers }))
 	s := Story{
 		Tone: Broken, Headline: t.did, Rule: v.Rule, Name: ruleInfo(v.Rule).Name, Promise: t.promise, Did: t.did, Why: escape.Text(e.cause()),
 		Partition: v.Partition, Offset: v.Offset, Record: v.Record, Group: v.Group,
@@ -30,16 +30,16 @@ func (t *teller) fromRequests() Story {
 		s.Promise = "The earliest offset never passes a record that must still exist, and the latest offset is above all committed records."
 	}
 	node, from, until, end := v.Node, v.At, v.At, v.At
-	for _, q := range e.shown {
+	for _, q := range e.Shown {
 		step := Step{At: q.At, Node: t.node(q.To), Text: t.exchange(q), Partition: q.Partition, Group: q.Group, weight: 50}
 		if t.r.Name(q.From) == "" { // a name keeps its case
 			step.Text = sentence(step.Text)
 		}
-		if q == e.central && e.wrong {
+		if q == e.Central && e.Wrong {
 			step.Text, step.Wrong, step.weight = "The deciding request: "+t.exchange(q), true, 99
 		}
-		step.detail = q.From == finalReader && (q != e.central || !e.wrong && isOf(q, kmsg.ListOffsets)) // the violation says what it has read
-		if q == e.central {
+		step.detail = q.From == finalReader && (q != e.Central || !e.Wrong && isOf(q, kmsg.ListOffsets)) // the violation says what it has read
+		if q == e.Central {
 			node, from, until = q.To, q.At, cmp.Or(q.Answered, max(q.At, v.At))
 		}
 		s.Steps, end = append(s.Steps, step), max(end, q.At)
@@ -55,7 +55,7 @@ func (t *teller) fromRequests() Story {
 		}
 	}
 	s.Steps = append(s.Steps, t.faultsNear(e, cmp.Or(e.since, from), end)...)
-	s.Steps = append(s.Steps, Step{At: end, Node: t.node(node), Text: t.did, Partition: v.Partition, Group: v.Group, Wrong: !e.wrong, weight: 100, detail: true})
+	s.Steps = append(s.Steps, Step{At: end, Node: t.node(node), Text: t.did, Partition: v.Partition, Group: v.Group, Wrong: !e.Wrong, weight: 100, detail: true})
 	s.Steps = strongest(s.Steps, len(s.Steps))
 	s.Log = t.logOf(node, from, until, s.Steps[0].At, end)
 	s.unusual = t.unusualLines(e, &s, until)

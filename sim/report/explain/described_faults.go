@@ -54,7 +54,7 @@ func endWords(r *recording.Recording, c checks.FaultEvent) string {
 
 // faultsNear returns the faults before the end of a story. The brief story has those that may matter and are closest to an instant.
 // They include the next crash of a broker, because only a recovery may show what a request has left on the disk.
-func (t *teller) faultsNear(e *evidence, at, end clock.Instant) []Step {
+func (t *teller) faultsNear(e *Evidence, at, end clock.Instant) []Step {
 	steps := t.unlistedEnds(end)
 	for _, f := range t.r.Faults {
 		if f.Skipped != "" || f.Ended || f.At > end {
@@ -105,10 +105,10 @@ func (t *teller) unlistedEnds(end clock.Instant) (steps []Step) {
 }
 
 // onlyBystanders reports whether a fault hits only consumers that are not in the story, or their links. They write nothing.
-func (e *evidence) onlyBystanders(f run.Struck) bool {
+func (e *Evidence) onlyBystanders(f run.Struck) bool {
 	bystander := func(name string) bool {
 		reads := slices.ContainsFunc(e.r.Plan.Clients, func(c plan.Client) bool { return c.Name == name && c.Role == workload.Consumer })
-		return reads && name != e.r.Name(e.v.Client) && !slices.ContainsFunc(e.shown, func(q *recording.Request) bool { return e.r.Name(q.From) == name })
+		return reads && name != e.r.Name(e.v.Client) && !slices.ContainsFunc(e.Shown, func(q *recording.Request) bool { return e.r.Name(q.From) == name })
 	}
 	only := func(side []faults.Target) bool {
 		return len(side) > 0 && !slices.ContainsFunc(side, func(t faults.Target) bool { return !bystander(t.Node) })

@@ -123,7 +123,7 @@ func firstFault(r *recording.Recording) clock.Instant {
 // unusualLines returns one line of each kind that the brokers have printed during a story, and not before it and before all faults.
 // Warnings are first, and then the lines that are closest to an instant. Other lines of a starting broker count only if
 // there is nothing else.
-func (t *teller) unusualLines(e *evidence, s *Story, at clock.Instant) (lines []Step) {
+func (t *teller) unusualLines(e *Evidence, s *Story, at clock.Instant) (lines []Step) {
 	if t.v.Rule == "EXIT" { // the top of its stack
 		return xslices.Filter(s.Log, func(l Step) bool { return l.At >= at.Add(-clock.Ms(10)) && strings.TrimSpace(l.Text) != "" })
 	}

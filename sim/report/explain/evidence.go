@@ -18,23 +18,23 @@ import (
 
 const finalReader = int32(world.DumpID)
 
-// evidence has the requests that show a violation. A checker of histories cites events, and each event has come from a request.
-type evidence struct {
+// Evidence has the requests that show a violation. A checker of histories cites events, and each event has come from a request.
+type Evidence struct {
 	r   *recording.Recording
 	v   checks.Violation
 	all []recording.Request
 
-	shown   []*recording.Request
-	central *recording.Request // the one that shows it best; nil without any
-	wrong   bool               // the broker has answered central wrongly, so that is the deciding request
-	why     string             // the cause; "" if it is unknown
+	Shown   []*recording.Request
+	Central *recording.Request // the one that shows it best; nil without any
+	Wrong   bool               // the broker has answered Central wrongly, so that is the deciding request
+	Why     string             // the cause; "" if it is unknown
 	done    clock.Instant      // later faults cannot have caused the violation; 0 if that is unknown
 	since   clock.Instant      // when a standstill or a transaction has begun, or a lost commit was sent; 0 if that is unknown
 }
 
-func findEvidence(r *recording.Recording, v checks.Violation) *evidence {
-	e := &evidence{r: r, v: v}
-	e.all = xslices.Filter(r.Requests(0, clock.Never), func(q recording.Request) bool { return q.From > r.Plan.Brokers })
+// FindEvidence searches the requests of a run's clients, which are in the order of time. The result points into them.
+func FindEvidence(r *recording.Recording, v checks.Violation, requests []recording.Request) *Evidence {
+	e := &Evidence{r: r, v: v, all: requests}
 	switch {
 	case ruleInfo(v.Rule).Area == checks.AreaRun:
 		e.unanswered()
@@ -44,8 +44,8 @@ func findEvidence(r *recording.Recording, v checks.Violation) *evidence {
 	default:
 		e.cited()
 	}
-	if e.central == nil && len(e.shown) > 0 {
-		e.central = e.shown[len(e.shown)-1]
+	if e.Central == nil && len(e.Shown) > 0 {
+		e.Central = e.Shown[len(e.Shown)-1]
 	}
 	e.findCause()
 	return e
@@ -53,24 +53,24 @@ func findEvidence(r *recording.Recording, v checks.Violation) *evidence {
 
 // unanswered adds the last request of each API that a broker has read shortly before its end. Any of them may have ended it, so
 // only a single one is central. A fetch usually just waits, and counts only if it is the latest of all.
-func (e *evidence) unanswered() {
+func (e *Evidence) unanswered() {
 	for i := len(e.all) - 1; i >= 0 && e.all[i].At >= e.v.At.Add(-clock.Second); i-- {
 		q := &e.all[i]
-		covered := slices.ContainsFunc(e.shown, func(later *recording.Request) bool { return later.API == q.API || isOf(q, kmsg.Fetch) })
+		covered := slices.ContainsFunc(e.Shown, func(later *recording.Request) bool { return later.API == q.API || isOf(q, kmsg.Fetch) })
 		if q.To == e.v.Node && q.Answered == 0 && q.At <= e.v.At && !covered {
-			e.shown = append(e.shown, q)
+			e.Shown = append(e.Shown, q)
 		}
 	}
-	if len(e.shown) == 1 {
-		e.central = e.shown[0]
+	if len(e.Shown) == 1 {
+		e.Central = e.Shown[0]
 	}
 }
 
 // show adds the last request that matches, and returns it or nil.
-func (e *evidence) show(match func(*recording.Request) bool) *recording.Request {
+func (e *Evidence) show(match func(*recording.Request) bool) *recording.Request {
 	for i := len(e.all) - 1; i >= 0; i-- {
 		if q := &e.all[i]; match(q) {
-			e.shown = xslices.AppendNew(e.shown, q)
+			e.Shown = xslices.AppendNew(e.Shown, q)
 			return q
 		}
 	}
@@ -82,7 +82,7 @@ func isOf(q *recording.Request, apis ...kmsg.Key) bool {
 }
 
 // event returns the last event that matches, or nil.
-func (e *evidence) event(match func(*history.Event) bool) *history.Event {
+func (e *Evidence) event(match func(*history.Event) bool) *history.Event {
 	for i := len(e.r.History) - 1; i >= 0; i-- {
 		if x := &e.r.History[i]; match(x) {
 			return x
@@ -91,7 +91,7 @@ func (e *evidence) event(match func(*history.Event) bool) *history.Event {
 	return nil
 }
 
-func (e *evidence) partitionOf(x *history.Event) string {
+func (e *Evidence) partitionOf(x *history.Event) string {
 	if topic := e.r.Topic(x.Topic); topic != "" {
 		return fmt.Sprintf("%s-%d", topic, x.Partition)
 	}
@@ -99,7 +99,7 @@ func (e *evidence) partitionOf(x *history.Event) string {
 }
 
 // cited adds the requests of the events of the violation, and those that the events depend on.
-func (e *evidence) cited() {
+func (e *Evidence) cited() {
 	v := e.v
 	var txns []int64
 	for _, seq := range append(slices.Clip(v.Cited), v.Seq) {
@@ -107,7 +107,7 @@ func (e *evidence) cited() {
 		if x != nil && (v.Rule == "G6" || v.Rule == "G10") && !e.ofGroup(x) {
 			continue // it only marks the time from which the new owner has asked
 		}
-		e.central = cmp.Or(e.requestOf(x), e.central)
+		e.Central = cmp.Or(e.requestOf(x), e.Central)
 		if x != nil && x.Txn != 0 {
 			txns = xslices.AppendNew(txns, x.Txn)
 		}
@@ -119,33 +119,33 @@ func (e *evidence) cited() {
 	}
 	switch v.Rule {
 	case "L2":
-		e.central = cmp.Or(e.attempts(v.Record), e.central)
+		e.Central = cmp.Or(e.attempts(v.Record), e.Central)
 	case "L3":
-		e.sameNumbers(e.central)
+		e.sameNumbers(e.Central)
 		e.finalRead()
 	case "L7", "L8", "L10":
 		e.finalRead()
 	case "T1":
-		if produce := xslices.Find(e.all, func(q *recording.Request) bool { return isOf(q, kmsg.Produce) && slices.Contains(e.shown, q) }); produce != nil {
+		if produce := xslices.Find(e.all, func(q *recording.Request) bool { return isOf(q, kmsg.Produce) && slices.Contains(e.Shown, q) }); produce != nil {
 			e.since = produce.At
 			e.nextEnd(produce)
 		}
-		e.central = cmp.Or(e.finalRead(), e.central)
+		e.Central = cmp.Or(e.finalRead(), e.Central)
 	case "G6", "G10":
-		if len(e.shown) > 0 { // the crash that has lost a commit follows it
-			e.since = e.shown[0].At
+		if len(e.Shown) > 0 { // the crash that has lost a commit follows it
+			e.since = e.Shown[0].At
 		}
 	case "T2":
 		e.nextEnd(e.attempts(v.Record))
 	case "T3", "G7":
-		e.central = cmp.Or(e.fetchOf(v.Client, v.Partition, v.Offset, v.At), e.central)
+		e.Central = cmp.Or(e.fetchOf(v.Client, v.Partition, v.Offset, v.At), e.Central)
 	case "T8":
-		e.central = cmp.Or(e.staleCommit(txns), e.start(), e.central)
+		e.Central = cmp.Or(e.staleCommit(txns), e.start(), e.Central)
 	}
 }
 
 // ofGroup reports whether an event may belong to the group of the violation.
-func (e *evidence) ofGroup(x *history.Event) bool {
+func (e *Evidence) ofGroup(x *history.Event) bool {
 	first, _, _ := e.operationOf(x)
 	return first.Group == 0 || e.v.Group == "" || fmt.Sprint("g", first.Group) == e.v.Group
 }
@@ -169,7 +169,7 @@ var operations = [][2]history.Kind{
 
 // operationOf returns the invocation to which an event belongs, and the time in which its requests were read. For another event it
 // returns that, and the time before it.
-func (e *evidence) operationOf(x *history.Event) (first *history.Event, from, until clock.Instant) {
+func (e *Evidence) operationOf(x *history.Event) (first *history.Event, from, until clock.Instant) {
 	for _, kinds := range operations {
 		if !slices.Contains(kinds[:], x.Kind) {
 			continue
@@ -184,7 +184,7 @@ func (e *evidence) operationOf(x *history.Event) (first *history.Event, from, un
 }
 
 // requestOf adds the requests that have led to an event, and returns the most important one. Both may be nil.
-func (e *evidence) requestOf(x *history.Event) *recording.Request {
+func (e *Evidence) requestOf(x *history.Event) *recording.Request {
 	if x == nil {
 		return nil
 	}
@@ -218,17 +218,17 @@ func (e *evidence) requestOf(x *history.Event) *recording.Request {
 }
 
 // attempts adds the first and the last Produce request with a record. It returns the acknowledged one, or else the last.
-func (e *evidence) attempts(id history.RecordID) *recording.Request {
+func (e *Evidence) attempts(id history.RecordID) *recording.Request {
 	has := func(q *recording.Request) bool { return slices.Contains(q.Records, id) }
 	if first := xslices.Find(e.all, has); first != nil {
-		e.shown = xslices.AppendNew(e.shown, first)
+		e.Shown = xslices.AppendNew(e.Shown, first)
 	}
 	last := e.show(has)
 	return cmp.Or(e.show(func(q *recording.Request) bool { return has(q) && q.Answered != 0 && q.Code == 0 }), last)
 }
 
 // fetchOf adds the last fetch of a client that has returned an offset, or has passed over it.
-func (e *evidence) fetchOf(client int32, partition string, offset int64, until clock.Instant) *recording.Request {
+func (e *Evidence) fetchOf(client int32, partition string, offset int64, until clock.Instant) *recording.Request {
 	return e.show(func(q *recording.Request) bool {
 		begins := q.Returned.From <= offset || 0 <= q.Offset && q.Offset <= offset
 		return q.From == client && q.Partition == partition && q.Answered <= until && begins && offset < q.Returned.To
@@ -237,7 +237,7 @@ func (e *evidence) fetchOf(client int32, partition string, offset int64, until c
 
 // finalRead adds what the final reader has got for the offset of the violation: its records, or else the end of the log. It
 // returns the fetch, or nil.
-func (e *evidence) finalRead() *recording.Request {
+func (e *Evidence) finalRead() *recording.Request {
 	fetch := e.fetchOf(finalReader, e.v.Partition, e.v.Offset, clock.Never)
 	if fetch == nil && e.v.Rule != "L8" {
 		e.show(func(q *recording.Request) bool {
@@ -248,7 +248,7 @@ func (e *evidence) finalRead() *recording.Request {
 }
 
 // sameNumbers adds an earlier batch of other records with the producer id, epoch and sequence number of a request, which may be nil.
-func (e *evidence) sameNumbers(produce *recording.Request) {
+func (e *Evidence) sameNumbers(produce *recording.Request) {
 	if produce == nil || produce.Producer < 0 || len(produce.Records) == 0 {
 		return
 	}
@@ -257,13 +257,13 @@ func (e *evidence) sameNumbers(produce *recording.Request) {
 		return same && q.At < produce.At && len(q.Records) > 0 && !slices.Contains(q.Records, produce.Records[0])
 	})
 	if earlier != nil {
-		e.why = "An earlier batch of other records had the same producer id, epoch and sequence number."
+		e.Why = "An earlier batch of other records had the same producer id, epoch and sequence number."
 	}
 }
 
 // nextEnd adds the next successful EndTxn with the producer id of a request, which may be nil, and the last InitProducerID before
 // that. A marker decides all open records of its producer id, also those of an earlier transaction that has got none.
-func (e *evidence) nextEnd(produce *recording.Request) {
+func (e *Evidence) nextEnd(produce *recording.Request) {
 	if produce == nil || produce.Producer < 0 {
 		return
 	}
@@ -277,14 +277,14 @@ func (e *evidence) nextEnd(produce *recording.Request) {
 	successor := e.show(func(q *recording.Request) bool {
 		return follows(q) && isOf(q, kmsg.InitProducerID) && q.Txn == end.Txn && q.At < end.At
 	})
-	e.shown = xslices.AppendNew(e.shown, end)
+	e.Shown = xslices.AppendNew(e.Shown, end)
 	if successor != nil && (e.v.Code == "aborted-visible" || e.v.Code == "aborted") {
-		e.why = "The transaction was unfinished when InitProducerID replaced its producer, but the broker does not report it as aborted."
+		e.Why = "The transaction was unfinished when InitProducerID replaced its producer, but the broker does not report it as aborted."
 	}
 }
 
 // staleCommit adds the offset commits of some transactions. It returns one whose partition had a newer owner, or nil.
-func (e *evidence) staleCommit(txns []int64) (stale *recording.Request) {
+func (e *Evidence) staleCommit(txns []int64) (stale *recording.Request) {
 	for _, txn := range txns {
 		x := e.event(func(x *history.Event) bool {
 			return x.Kind == history.TxnOffsets && x.Txn == txn && e.partitionOf(x) == e.v.Partition
@@ -298,15 +298,15 @@ func (e *evidence) staleCommit(txns []int64) (stale *recording.Request) {
 		})
 		if newer != nil && newer.Client != x.Client && newer.Generation > x.Generation {
 			e.requestOf(newer)
-			stale, e.wrong = q, succeeded(q)
-			e.why = fmt.Sprintf("An offset commit had a stale generation: the partition had an owner in generation %d.", newer.Generation)
+			stale, e.Wrong = q, succeeded(q)
+			e.Why = fmt.Sprintf("An offset commit had a stale generation: the partition had an owner in generation %d.", newer.Generation)
 		}
 	}
 	return stale
 }
 
 // start adds the request from which the client of the violation has its position.
-func (e *evidence) start() *recording.Request {
+func (e *Evidence) start() *recording.Request {
 	return e.requestOf(e.event(func(x *history.Event) bool {
 		return x.Kind == history.Positioned && x.Seq < e.v.Seq && x.Client == e.v.Client && e.partitionOf(x) == e.v.Partition
 	}))

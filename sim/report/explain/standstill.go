@@ -21,10 +21,10 @@ const (
 )
 
 // standstill adds the request that has failed most often before a violation, and the one that has told its sender where to go.
-func (e *evidence) standstill() {
-	e.central = e.secondOwner()
-	if e.central != nil {
-		e.why = "Two members of the group have got the same partition."
+func (e *Evidence) standstill() {
+	e.Central = e.secondOwner()
+	if e.Central != nil {
+		e.Why = "Two members of the group have got the same partition."
 		return
 	}
 	hasFailed := func(q *recording.Request) bool {
@@ -47,14 +47,14 @@ func (e *evidence) standstill() {
 		}
 	}
 	same := func(q *recording.Request) bool { return e.concerns(q) && failed(q) && outcome{q.API, q.Code} == most }
-	e.central = e.show(same)
-	if e.central == nil { // the responses are useless without an error, or the client has given up long before
-		e.central = e.show(func(q *recording.Request) bool { return e.concerns(q) && q.Answered != 0 && e.needed(q) })
+	e.Central = e.show(same)
+	if e.Central == nil { // the responses are useless without an error, or the client has given up long before
+		e.Central = e.show(func(q *recording.Request) bool { return e.concerns(q) && q.Answered != 0 && e.needed(q) })
 		e.show(func(q *recording.Request) bool { return e.concerns(q) && q.Code != 0 && !works(q) })
 	} else {
 		e.countRepeats(same)
 	}
-	if d := e.central; d != nil && !isOf(d, kmsg.Metadata, kmsg.FindCoordinator) {
+	if d := e.Central; d != nil && !isOf(d, kmsg.Metadata, kmsg.FindCoordinator) {
 		e.show(func(q *recording.Request) bool {
 			routes := d.Group == "" && d.Txn == "" && isOf(q, kmsg.Metadata) && q.Partition == d.Partition || d.Group+d.Txn != "" && isOf(q, kmsg.FindCoordinator)
 			return routes && q.From == d.From && q.At < d.At && q.Answered != 0
@@ -64,7 +64,7 @@ func (e *evidence) standstill() {
 
 // mostlyWorking returns a function that reports whether the last requests of a sender, for one API and partition, have more often
 // succeeded than failed. A client recovers from such an error, as from the end of a fetch session, so it explains no standstill.
-func (e *evidence) mostlyWorking(failed func(*recording.Request) bool) func(*recording.Request) bool {
+func (e *Evidence) mostlyWorking(failed func(*recording.Request) bool) func(*recording.Request) bool {
 	type route struct {
 		from           int32
 		api, partition string
@@ -84,7 +84,7 @@ func (e *evidence) mostlyWorking(failed func(*recording.Request) bool) func(*rec
 }
 
 // secondOwner adds the assignments by which two members of the violation's group own one partition. It returns the later one, or nil.
-func (e *evidence) secondOwner() *recording.Request {
+func (e *Evidence) secondOwner() *recording.Request {
 	var owners []*history.Event
 	same := func(a, b *history.Event) bool { return a.Topic == b.Topic && a.Partition == b.Partition }
 	for i := range e.r.History {
@@ -109,7 +109,7 @@ func (e *evidence) secondOwner() *recording.Request {
 }
 
 // concerns reports whether a request before the violation is from its client or its group, and is about no other partition.
-func (e *evidence) concerns(q *recording.Request) bool {
+func (e *Evidence) concerns(q *recording.Request) bool {
 	v, c := e.v, e.r.Client(q.From)
 	switch {
 	case q.At > v.At, v.Partition != "" && q.Partition != "" && q.Partition != v.Partition && v.Group == "":
@@ -127,7 +127,7 @@ func (e *evidence) concerns(q *recording.Request) bool {
 }
 
 // needed reports whether a successful request may be the one whose response is of no use.
-func (e *evidence) needed(q *recording.Request) bool {
+func (e *Evidence) needed(q *recording.Request) bool {
 	return !isOf(q, kmsg.Heartbeat) && (q.Partition == e.v.Partition || e.v.Partition == "" || isOf(q, kmsg.SyncGroup, kmsg.Metadata) && q.Partition == "")
 }
 
@@ -138,8 +138,8 @@ var redirects = []int16{
 }
 
 // countRepeats notes how often the central request has failed since the last success of its sender.
-func (e *evidence) countRepeats(same func(*recording.Request) bool) {
-	d, n := e.central, 0
+func (e *Evidence) countRepeats(same func(*recording.Request) bool) {
+	d, n := e.Central, 0
 	for i := len(e.all) - 1; i >= 0; i-- {
 		q := &e.all[i]
 		about := q.Partition == d.Partition && q.Topic == d.Topic || d.Topic != "" && partOf(q.Partition).topic == d.Topic
@@ -155,7 +155,7 @@ func (e *evidence) countRepeats(same func(*recording.Request) bool) {
 	}
 	if n > 1 {
 		// A broker that sends a client elsewhere may be right, and the one that has sent it here wrong.
-		e.wrong = !slices.Contains(redirects, d.Code)
-		e.why = fmt.Sprintf("%s has got %s %d times since %s.", d.API, cmp.Or(d.Result, "no response"), n, instant(e.since))
+		e.Wrong = !slices.Contains(redirects, d.Code)
+		e.Why = fmt.Sprintf("%s has got %s %d times since %s.", d.API, cmp.Or(d.Result, "no response"), n, instant(e.since))
 	}
 }

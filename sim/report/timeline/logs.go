@@ -37,12 +37,13 @@ func (b *builder) steps() (n int) {
 // thin keeps the values at multiples of a time. So the high watermark stays at or below the log end.
 func (p *part) thin(every int64) {
 	for _, l := range p.logs { // unordered: each log on its own
-		l.EndT, l.EndV = thin(l.EndT, l.EndV, every)
-		l.HwT, l.HwV = thin(l.HwT, l.HwV, every)
+		l.EndT, l.EndV = Thin(l.EndT, l.EndV, every)
+		l.HwT, l.HwV = Thin(l.HwT, l.HwV, every)
 	}
 }
 
-func thin(ts, vs []int64, every int64) (t, v []int64) {
+// Thin returns a series of times and values with at most one step for each multiple of a time, and the same values there.
+func Thin(ts, vs []int64, every int64) (t, v []int64) {
 	for i, at := range ts {
 		t, v = set(t, v, (at+every-1)/every*every, vs[i])
 	}

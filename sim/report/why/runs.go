@@ -15,7 +15,7 @@ const grain = clock.Instant(clock.Millisecond)
 // the same way. Such runs are expensive, so it first tries the times of a few events, which must include the end of the run. It
 // searches between two of them only if the failure was inevitable before the later one.
 func SearchRuns(events []clock.Instant, fails func(run.Branch) bool, o Options) Turn {
-	o.run = fails
+	o.Fails = fails
 	s := searchWith(o)
 	s.turn.Whole = true
 	times := slices.Compact(slices.Sorted(slices.Values(append([]clock.Instant{0}, events...))))

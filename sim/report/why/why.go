@@ -31,7 +31,7 @@ type Options struct {
 	Each     func(n int, f func(i int)) // calls f for 0 to n-1, possibly at the same time; nil for one after the other
 	Progress func(runs int)             // if not nil, called after every run
 	Stop     func() bool                // if not nil, the search ends when it returns true
-	run      func(run.Branch) bool      // whether a future fails in the same way
+	Fails    func(run.Branch) bool      // whether a future fails in the same way; nil runs the plan
 }
 
 // Tally is how many futures after a time failed in the same way as the run.
@@ -99,8 +99,8 @@ func Mark(s *explain.Story, r *recording.Recording, o Options) {
 func newSearch(r *recording.Recording, o Options) *search {
 	s := searchWith(o)
 	s.turn.Rule = r.Checked.First()
-	if s.run == nil {
-		s.run = func(b run.Branch) bool {
+	if s.Fails == nil {
+		s.Fails = func(b run.Branch) bool {
 			res := run.Run(r.Plan, run.RunOptions{Branch: &b})
 			return res.First() == s.turn.Rule // as in a search for a smaller plan
 		}
@@ -160,7 +160,7 @@ func (s *search) try(at clock.Instant, all bool) bool {
 		}
 		n := min(atOnce, s.Futures-t.Of)
 		failed := make([]bool, n)
-		s.Each(n, func(i int) { failed[i] = s.run(future(at, t.Of+i)) })
+		s.Each(n, func(i int) { failed[i] = s.Fails(future(at, t.Of+i)) })
 		for _, f := range failed {
 			if t.Of++; f {
 				t.Fails++

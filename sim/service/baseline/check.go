@@ -22,14 +22,14 @@ func IsReason(text string) bool {
 	return !slices.Contains([]string{"", "TRUE", "FALSE", "YES", "NO", ReasonPlaceholder}, strings.ToUpper(strings.TrimSpace(text)))
 }
 
-var (
-	kinds    = slices.Concat(identity.Symptoms, warnings)
-	ruleCode = regexp.MustCompile(`^[A-Z][A-Z\d]*$`)
-)
+// Kinds has those that the entry for a service may have.
+var Kinds = slices.Concat(identity.Symptoms, warnings)
+
+var ruleCode = regexp.MustCompile(`^[A-Z][A-Z\d]*$`)
 
 // isOfBroker reports whether the kind is the code of a rule. The package failure checks the values of such an entry.
 func (e Entry) isOfBroker() bool {
-	return ruleCode.MatchString(string(e.Kind)) && !slices.Contains(kinds, identity.Symptom(strings.ToLower(string(e.Kind))))
+	return ruleCode.MatchString(string(e.Kind)) && !slices.Contains(Kinds, identity.Symptom(strings.ToLower(string(e.Kind))))
 }
 
 // whyWrong returns the end of a sentence about an entry of a file, or "" if it is right.
@@ -54,7 +54,7 @@ func (e Entry) whyWrong() string {
 	if strings.Contains(problem, " ") || e.IsWeakness() { // earlier releases have written a sentence
 		problem = ""
 	}
-	return cmp.Or(unknown("kind", kinds, e.Kind), unknown("harm", identity.HarmNames, e.Harm), unknown("step", identity.LossSteps, e.Step),
+	return cmp.Or(unknown("kind", Kinds, e.Kind), unknown("harm", identity.HarmNames, e.Harm), unknown("step", identity.LossSteps, e.Step),
 		unknown("cause", slices.Sorted(maps.Keys(causeWords)), e.Cause), unknown("needs", service.Families, e.Needs...),
 		unknown("observed", identity.Signs, e.Observed...), unknown("under", service.Families, slices.Concat(e.Under...)...), unknown("known", known.IDs(), problem),
 		unknown("role", append([]string{unusualRole}, roles...), xslices.Map(e.At, func(p Place) string { return p.Role })...))

@@ -25,7 +25,7 @@ const header = `# Trial's baseline. Commit this file.
 // Read returns the entries of a file. One that does not exist has none.
 func Read(file string) (List, error) {
 	d, err := read(file)
-	return xslices.Map(d.list, Entry.converted), err
+	return xslices.Map(d.list, Entry.Converted), err
 }
 
 func read(file string) (document, error) {
@@ -134,11 +134,11 @@ func (e Entry) replaces(old Entry) bool {
 	switch {
 	case !e.IsExact():
 		// A kept warning runs in one situation, so it replaces only an entry that has this one.
-		return old.identity() == e.identity() && (old.converted().Covers(e) || old.Accepted != "" && e.Accepted != "")
+		return old.identity() == e.identity() && (old.Converted().Covers(e) || old.Accepted != "" && e.Accepted != "")
 	case !agree(old.Trial, e.Trial):
 		return false
 	case !old.IsExact():
-		return old.Accepted == "" && old.converted().Covers(e) && (old.Situation == e.Situation || e.Lists(old.Situation))
+		return old.Accepted == "" && old.Converted().Covers(e) && (old.Situation == e.Situation || e.Lists(old.Situation))
 	}
 	old.Trial = e.Trial
 	// Each odd input needs its own code, so each is kept by itself.

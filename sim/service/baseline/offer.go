@@ -164,7 +164,7 @@ func Offered(artifacts string) (list List) {
 	for _, f := range files {
 		e, _, err := ReadOffer(filepath.Join(artifacts, offersFolder, f.Name()))
 		if err == nil {
-			list = append(list, e.converted())
+			list = append(list, e.Converted())
 		}
 	}
 	return list

@@ -14,9 +14,9 @@ import (
 
 // This file converts the entries that earlier releases stored. Read does that once, and the file on disk doesn't change.
 
-// converted returns an entry in the terms that runs have. One without a version has a cause and a step in place of signs, may have files
+// Converted returns an entry in the terms that runs have. One without a version has a cause and a step in place of signs, may have files
 // in place of lines, and may name a known problem in another way.
-func (e Entry) converted() Entry {
+func (e Entry) Converted() Entry {
 	if e.Version > 0 || e.isOfBroker() {
 		return e
 	}

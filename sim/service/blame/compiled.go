@@ -38,11 +38,11 @@ func GoFiles(executable []byte) []string {
 	if err != nil {
 		return nil
 	}
-	return ownFiles(slices.Sorted(maps.Keys(table.Files)), info.Main.Path)
+	return OwnFiles(slices.Sorted(maps.Keys(table.Files)), info.Main.Path)
 }
 
-// ownFiles leaves out the files of Go and of other modules. With -trimpath, the path of a file begins with that of its module.
-func ownFiles(all []string, module string) []string {
+// OwnFiles leaves out the files of Go and of other modules. With -trimpath, the path of a file begins with that of its module.
+func OwnFiles(all []string, module string) []string {
 	goRoot := ""
 	for _, name := range all {
 		if root, ok := strings.CutSuffix(name, "/runtime/proc.go"); ok {
@@ -72,7 +72,7 @@ func mayConcernCommits(line string) bool {
 
 // commitsIn reports whether a line has the call that both reads and commits in the library of a behaviour.
 func (b *Behaviour) commitsIn(line string) bool {
-	return b != nil && slices.Contains(b.options, readMessage) && strings.Contains(line, "."+readMessage.name)
+	return b != nil && slices.Contains(b.options, readMessage) && strings.Contains(line, "."+readMessage.Name)
 }
 
 // locateRelease completes a finding about a program without events. It returns false if its source leaves a doubt.

@@ -1,6 +1,7 @@
 package blame
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 
@@ -9,7 +10,7 @@ import (
 
 // Behaviour is what a library does by its settings.
 type Behaviour struct {
-	options []option
+	options []Option
 	advice  *advice        // nil if none fits the run
 	sources *regexp.Regexp // the names of files in the languages of the library
 }
@@ -17,26 +18,26 @@ type Behaviour struct {
 // isAutoCommit reports whether a behaviour is the automatic commit of a client, which most frameworks turn off.
 func (b *Behaviour) isAutoCommit() bool { return b != nil && slices.Contains(b.options, autoCommit) }
 
-// option is a setting as programs write it. Its fields are regular expressions, in which a dot stands for any separator or none.
-type option struct {
-	name         string
-	wrong, right string // values that cause the behaviour, and that prevent it; without wrong ones, the name alone counts
+// Option is a setting as programs write it. Its fields are regular expressions, in which a dot stands for any separator or none.
+type Option struct {
+	Name         string
+	Wrong, Right string // values that cause the behaviour, and that prevent it; without wrong ones, the name alone counts
 }
 
 // behaviours has the options that control each behaviour. A behaviour may have none.
-type behaviours map[identity.Setting][]option
+type behaviours map[identity.Setting][]Option
 
 // The options that several libraries have.
 var (
-	autoCommit  = option{"enable.auto.commit", "true", "false"}
-	offsetReset = option{"auto.offset.reset", "latest|largest|end", "earliest|smallest|beginning"}
-	acks        = option{"acks", "0|1|leader|none", "all|-1"}
-	idempotence = option{"enable.idempotence", "false", "true"}
-	isolation   = option{"isolation.level", "read.uncommitted", "read.committed"}
+	autoCommit  = Option{"enable.auto.commit", "true", "false"}
+	offsetReset = Option{"auto.offset.reset", "latest|largest|end", "earliest|smallest|beginning"}
+	acks        = Option{"acks", "0|1|leader|none", "all|-1"}
+	idempotence = Option{"enable.idempotence", "false", "true"}
+	isolation   = Option{"isolation.level", "read.uncommitted", "read.committed"}
 )
 
 // readMessage is the method of kafka-go that also commits.
-var readMessage = option{name: "ReadMessage"}
+var readMessage = Option{Name: "ReadMessage"}
 
 // standard has the names of Apache Kafka. A library has these behaviours unless its row replaces them.
 var standard = behaviours{
@@ -82,60 +83,60 @@ var libraries = []library{
 	{java, `^apache-kafka-java$`, jvmSources, behaviours{
 		identity.AutoCommit:      {autoCommit},
 		identity.ResetToEnd:      {offsetReset},
-		identity.DeliveryTimeout: {{name: "delivery.timeout.ms"}},
+		identity.DeliveryTimeout: {{Name: "delivery.timeout.ms"}},
 	}},
 	{"Faust", `^faust`, "py", behaviours{
 		identity.AutoCommit:      {},
 		identity.SkipAfterError:  {},
 		identity.ResetToEnd:      {offsetReset},
 		identity.NoTransactions:  {{"processing.guarantee", "at.least.once", "exactly.once"}},
-		identity.DeliveryTimeout: {{name: "producer.request.timeout"}},
+		identity.DeliveryTimeout: {{Name: "producer.request.timeout"}},
 	}},
 	{"FastStream", `^faststream`, "py", behaviours{
-		identity.AutoCommit:     {{name: "ack.policy"}},
+		identity.AutoCommit:     {{Name: "ack.policy"}},
 		identity.SkipAfterError: {{"ack.policy", "ack.first|ack|reject.on.error", "nack.on.error"}},
 	}},
 	{aiokafka, `^aiokafka`, "py", behaviours{
 		identity.AutoCommit:      {autoCommit},
 		identity.ResetToEnd:      {offsetReset},
-		identity.DeliveryTimeout: {{name: "request.timeout.ms"}},
+		identity.DeliveryTimeout: {{Name: "request.timeout.ms"}},
 	}},
 	{kafkaPython, `^kafka-python`, "py", behaviours{
 		identity.AutoCommit:      {autoCommit},
 		identity.ResetToEnd:      {offsetReset},
-		identity.DeliveryTimeout: {{name: "delivery.timeout.ms"}},
+		identity.DeliveryTimeout: {{Name: "delivery.timeout.ms"}},
 	}},
 	{"confluent-kafka-javascript", `^confluent-kafka-javascript`, "[cm]?[jt]s", behaviours{ // it has the interfaces of both KafkaJS and librdkafka
-		identity.AutoCommit: {{"auto.commit", "true", "false"}, {name: "eachMessage"}},
+		identity.AutoCommit: {{"auto.commit", "true", "false"}, {Name: "eachMessage"}},
 	}},
 	{librdkafka, `rdkafka|^confluent-kafka`, "py|[cm]?[jt]s|go|cs|rs|rb|php|c|cc|cpp", behaviours{
 		identity.AutoCommit:      {autoCommit, {"enable.auto.offset.store", "true", "false"}},
 		identity.ResetToEnd:      {offsetReset},
-		identity.DeliveryTimeout: {{name: "(delivery|message).timeout.ms"}},
+		identity.DeliveryTimeout: {{Name: "(delivery|message).timeout.ms"}},
 	}},
 	{kafkaJS, `^kafkajs$|^RoundRobinAssigner$`, "[cm]?[jt]s", behaviours{
-		identity.AutoCommit:      {{"autoCommit", "true", "false"}, {name: "each(Message|Batch)"}},
+		identity.AutoCommit:      {{"autoCommit", "true", "false"}, {Name: "each(Message|Batch)"}},
 		identity.ResetToEnd:      {{"fromBeginning", "false", "true"}},
 		identity.NoIdempotence:   {{"idempotent", "false", "true"}},
 		identity.ReadUncommitted: {{"readUncommitted", "true", "false"}},
 		identity.DeliveryTimeout: {},
 	}},
 	{franz, `^kgo$`, "go", behaviours{
-		identity.AutoCommit:              {{name: "GreedyAutoCommit"}},
+		identity.AutoCommit:              {{Name: "GreedyAutoCommit"}},
 		identity.ImplicitAcknowledgement: {},
 		identity.ResetToEnd:              {{"Consume(Reset|Start)Offset", "AtEnd", "AtStart"}},
 		identity.WeakAcks:                {{"RequiredAcks", "LeaderAck|NoAck", "AllISRAcks"}},
-		identity.NoIdempotence:           {{name: "DisableIdempotentWrite"}},
+		identity.NoIdempotence:           {{Name: "DisableIdempotentWrite"}},
 		identity.ReadUncommitted:         {{"FetchIsolationLevel", "ReadUncommitted", "ReadCommitted"}},
-		identity.DeliveryTimeout:         {{name: "Record(DeliveryTimeout|Retries)"}},
+		identity.DeliveryTimeout:         {{Name: "Record(DeliveryTimeout|Retries)"}},
 	}},
 	{sarama, `^sarama$`, "go", behaviours{
-		identity.AutoCommit:      {{name: "Mark(Message|Offset)"}},
+		identity.AutoCommit:      {{Name: "Mark(Message|Offset)"}},
 		identity.ResetToEnd:      {{"Offsets.Initial", "OffsetNewest", "OffsetOldest"}},
 		identity.WeakAcks:        {{"RequiredAcks", "WaitForLocal|NoResponse", "WaitForAll"}},
 		identity.NoIdempotence:   {{"Producer.Idempotent", "false", "true"}},
 		identity.ReadUncommitted: {isolation},
-		identity.DeliveryTimeout: {{name: "Producer.Retry.Max"}},
+		identity.DeliveryTimeout: {{Name: "Producer.Retry.Max"}},
 	}},
 	{kafkaGo, `kafka-go`, "go", behaviours{
 		identity.AutoCommit:      {readMessage},
@@ -143,8 +144,18 @@ var libraries = []library{
 		identity.WeakAcks:        {{"RequiredAcks", "RequireOne|RequireNone|0|1", "RequireAll|-1"}},
 		identity.NoIdempotence:   {},
 		identity.ReadUncommitted: {isolation},
-		identity.DeliveryTimeout: {{"Async", "true", "false"}, {name: "MaxAttempts"}},
+		identity.DeliveryTimeout: {{"Async", "true", "false"}, {Name: "MaxAttempts"}},
 	}},
+}
+
+// Options returns all that Trial looks for in sources. Some appear several times.
+func Options() (all []Option) {
+	for _, l := range append(slices.Clip(libraries), library{behaviours: standard}) {
+		for _, setting := range slices.Sorted(maps.Keys(l.behaviours)) {
+			all = append(all, l.behaviours[setting]...)
+		}
+	}
+	return all
 }
 
 // behaviour returns how the library of a machine has a setting, or nil. class is one of a framework that has acted, or "".

@@ -15,7 +15,7 @@ import (
 // withMarker explains a lost record by a marker in an embedded database, if it has one and has met no error. The other findings are
 // then set aside.
 func (r *Run) withMarker(failure *promise.Failure, all []Finding) []Finding {
-	found, written := r.marker(failure.Trail())
+	found, written := r.Marker(failure.Trail())
 	if found == nil || slices.ContainsFunc(all, func(f Finding) bool { return f.Dropped || f.Failed }) {
 		return all
 	}
@@ -30,10 +30,10 @@ func (r *Run) withMarker(failure *promise.Failure, all []Finding) []Finding {
 	return slices.Insert(all, 0, *found)
 }
 
-// marker finds the statement with which a service noted a lost record in an embedded database, such as SQLite. No traffic shows that.
+// Marker finds the statement with which a service noted a lost record in an embedded database, such as SQLite. No traffic shows that.
 // The statement must have written to a volume in an earlier delivery, and those of the last delivery must have written nothing. The
 // result also has the time of that write.
-func (r *Run) marker(t identity.Trail) (found *Finding, written time.Duration) {
+func (r *Run) Marker(t identity.Trail) (found *Finding, written time.Duration) {
 	if t.Release == nil || t.Release.Early || t.Marked || t.Tried >= t.From {
 		return nil, 0
 	}

@@ -94,7 +94,7 @@ func (f *Finding) Locate(p Project) bool {
 // search returns the lines that choose the behaviour, or else those that may. prevented says that files only choose against it.
 func (b *Behaviour) search(files []File, loaded bool) (lines []Place, prevented bool) {
 	for _, o := range b.options {
-		wrong, right, open := o.search(files)
+		wrong, right, open := o.Search(files)
 		prevented = prevented || len(wrong)+len(open) == 0 && len(right) > 0
 		if len(wrong) == 0 && loaded {
 			wrong = open
@@ -111,9 +111,9 @@ func spelled(name string) string {
 	return strings.NewReplacer(".*", ".*", ".", `[._-]?`).Replace(name)
 }
 
-// search sorts the lines with the name of an option by their values. Those in open have a variable or an expression.
-func (o option) search(files []File) (wrong, right, open []Place) {
-	name := regexp.MustCompile(`(?i)(?:^|[^a-z])` + spelled(o.name) + `(?:_class)?(?:_config)?\b["'\]]*\s*[:=,(]?(?P<value>[^,]*)(?P<rest>.*)`)
+// Search sorts the lines with the name of an option by their values. Those in open have a variable or an expression.
+func (o Option) Search(files []File) (wrong, right, open []Place) {
+	name := regexp.MustCompile(`(?i)(?:^|[^a-z])` + spelled(o.Name) + `(?:_class)?(?:_config)?\b["'\]]*\s*[:=,(]?(?P<value>[^,]*)(?P<rest>.*)`)
 	has := func(values, value, rest string) bool {
 		if strings.HasPrefix(values, ".*") { // the value may have commas
 			value += rest
@@ -128,11 +128,11 @@ func (o option) search(files []File) (wrong, right, open []Place) {
 			}
 			p := Place{linux.CodeFrame{Path: file.Path, Line: i + 1}, Setting}
 			switch value, rest := match[name.SubexpIndex("value")], match[name.SubexpIndex("rest")]; {
-			case has(o.wrong, value, rest):
+			case has(o.Wrong, value, rest):
 				wrong = append(wrong, p)
-			case has(o.right, value, rest):
+			case has(o.Right, value, rest):
 				right = append(right, p)
-			case o.wrong == "":
+			case o.Wrong == "":
 				wrong = append(wrong, p)
 			default:
 				open = append(open, p)

@@ -48,12 +48,13 @@ type Check struct {
 	Unguarded, Suspect bool
 	// MayRepeat, with Once, allows duplicates at one end, so that only a second end breaks the promise.
 	MayRepeat bool
+	// Excuses, unless it is nil, accepts a record without an effect; see Witness.Excuse.
+	Excuses func(Record) bool
 
 	allEffects []Effect         // before Broken has set some aside
 	tallies    map[string]tally // by id
 	indexed    *idIndex         // see index
 
-	excused func(Record) bool // see Witness.Excuse; may be nil
 	spared  Records
 	inRange map[string]bool // the ids of wrong records that Kafka's weaknesses explain; see blameKafka
 	resent  map[string]int  // by id; see Witness.AllowResent
@@ -163,7 +164,7 @@ func (b *Check) count(symptom Symptom, wrong func(id string, n int) bool) bool {
 	b.violating = nil
 	for r, effects := range ids.distinct() {
 		if id, x := r.ID(), own(effects); wrong(id, len(x)) && !b.inRange[id] {
-			if len(x) == 0 && b.excused != nil && b.excused(r) {
+			if len(x) == 0 && b.Excuses != nil && b.Excuses(r) {
 				b.spared = append(b.spared, r)
 				continue
 			}

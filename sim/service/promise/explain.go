@@ -16,20 +16,21 @@ import (
 // Explain returns the failure that Broken has found, with the story of its record. It prefers a record for which Kafka is not to blame.
 func (b *Check) Explain(w *Witness, faults Faults) *Failure {
 	weakness := b.blameKafka(w)
-	f := b.explain(b.ledger(w, faults))
+	f := b.ExplainIn(b.Ledger(w, faults))
 	f.Weakness = weakness
 	return f
 }
 
-// ledger returns the run as the check sees it now.
-func (b *Check) ledger(w *Witness, faults Faults) *ledger.Ledger {
+// Ledger returns the run as the check sees it now.
+func (b *Check) Ledger(w *Witness, faults Faults) *ledger.Ledger {
 	l := w.ledger(b.Sources)
 	l.Faults, l.Inputs, l.Sends, l.IsEarlier, l.Partial = faults, b.Records, b.Sent(), b.isEarlier, b.lacksPart()
 	l.Effects = ledger.Attribute(b.Effects, l.Sends)
 	return l
 }
 
-func (b *Check) explain(l *ledger.Ledger) *Failure {
+// ExplainIn is Explain for a given ledger, without looking for Kafka's weaknesses.
+func (b *Check) ExplainIn(l *ledger.Ledger) *Failure {
 	f, r := b.failure(l), b.record
 	for i, x := range b.at {
 		b.at[i] = l.Effects[slices.IndexFunc(l.Effects, func(y Effect) bool { return y.Index == x.Index && y.ID == x.ID })]
@@ -85,10 +86,11 @@ func (b *Check) explainLoss(f *Failure, x *ledger.Loss) {
 // says what is wrong, in one or more lines. words are those of the result. missing says that it does not exist. Records must be those
 // of the load.
 func (b *Check) ExplainResult(w *Witness, faults Faults, what string, words []string, missing bool) *Failure {
-	return b.explainResult(b.ledger(w, faults), what, words, missing)
+	return b.ExplainResultIn(b.Ledger(w, faults), what, words, missing)
 }
 
-func (b *Check) explainResult(l *ledger.Ledger, what string, words []string, missing bool) *Failure {
+// ExplainResultIn is ExplainResult for a given ledger.
+func (b *Check) ExplainResultIn(l *ledger.Ledger, what string, words []string, missing bool) *Failure {
 	if b.RowKey != nil { // the row is not lost, but has other values
 		words = b.RowKey
 	}

@@ -44,7 +44,11 @@ func (w *Witness) Misplaced(since time.Duration) []string {
 			after = append(after, ledger.OfBatch(b)...)
 		}
 	}
-	partitions := func(topic string) int { return int(w.Stage.Partitions(topic)) }
+	return MisplacedAmong(before, after, func(topic string) int { return int(w.Stage.Partitions(topic)) })
+}
+
+// MisplacedAmong is Witness.Misplaced for given records. partitions returns the number that a topic has.
+func MisplacedAmong(before, after Records, partitions func(topic string) int) []string {
 	return xslices.Filter([]string{inWrongTopic(before, after), inWrongPartition(before, after, partitions)}, func(text string) bool { return text != "" })
 }
 

@@ -24,8 +24,8 @@ func (w *Witness) disturbed(faults Faults, from, to time.Duration) bool {
 		slices.ContainsFunc(faults, func(f Fault) bool { return from <= time.Duration(f.At) && time.Duration(f.At) <= to })
 }
 
-// spoiled reports whether a fault may have ended a delivery. A release is the decision of a service, unless it had to stop.
-func (w *Witness) spoiled(all Faults, a ledger.ShareDelivery) bool {
+// Spoiled reports whether a fault may have ended a delivery. A release is the decision of a service, unless it had to stop.
+func (w *Witness) Spoiled(all Faults, a ledger.ShareDelivery) bool {
 	if a.End.Cause != view.ShareReleased {
 		return a.Ended > 0 && w.disturbed(all, a.At, a.Ended)
 	}
@@ -44,7 +44,7 @@ func (w *Witness) Excuse(b *Check, faults Faults) {
 	}
 	var life *ledger.ShareLife
 	var groups []string
-	b.excused = func(r Record) bool {
+	b.Excuses = func(r Record) bool {
 		if life == nil {
 			life = w.ShareLife()
 			groups = life.Groups()
@@ -59,7 +59,7 @@ func (w *Witness) Excuse(b *Check, faults Faults) {
 			case end.State == view.ShareArchiving && slices.ContainsFunc(b.Effects, isLetter) && w.disturbed(faults, end.At, end.At+letterTime):
 			case !all[len(all)-1].IsArchived(), end.Cause == view.ShareRejected:
 				return false
-			case !slices.ContainsFunc(all, func(a ledger.ShareDelivery) bool { return w.spoiled(faults, a) }):
+			case !slices.ContainsFunc(all, func(a ledger.ShareDelivery) bool { return w.Spoiled(faults, a) }):
 				return false
 			}
 			archived = true

@@ -88,7 +88,7 @@ func (b *Check) blameKafka(w *Witness) (first *Weakness) {
 		return nil
 	}
 	rest := *b
-	ranges := newRanges(w, &rest, rest.ledger(w, nil))
+	ranges := newRanges(w, &rest, rest.Ledger(w, nil))
 	for rest.inRange = map[string]bool{}; ; {
 		found := xslices.Map(ranges.explain(), w.blamed)
 		if len(found) == 0 {

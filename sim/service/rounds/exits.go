@@ -31,26 +31,26 @@ type ExitJudge struct {
 // Judge returns an exit of the service with its fields Under, Unprovoked and Calm.
 func (j ExitJudge) Judge(e exits.Exit) exits.Exit {
 	p, s := j.Stage.Plan(), Survey(j.Tap, e.Service, j.Machines)
-	v := victim{machine: e.Machine, replicas: j.Machines, brokers: p.BrokerNames(), hasStore: j.HasStore}
-	v.hasPeers = j.HasStore || len(Calls(j.Stage, j.Machines, func(node string) string { return node })) > 0
-	v.isClient = func(node string) bool { return len(j.Tap.UseOf(node).Requests) > 0 }
-	v.failsOver = func(broker string) bool {
+	v := Victim{Machine: e.Machine, Replicas: j.Machines, Brokers: p.BrokerNames(), HasStore: j.HasStore}
+	v.HasPeers = j.HasStore || len(Calls(j.Stage, j.Machines, func(node string) string { return node })) > 0
+	v.IsClient = func(node string) bool { return len(j.Tap.UseOf(node).Requests) > 0 }
+	v.FailsOver = func(broker string) bool {
 		_, why := failover(j.Stage, []service.Service{s}, broker)
-		return len(v.brokers) >= 3 && why.text == ""
+		return len(v.Brokers) >= 3 && why.text == ""
 	}
 	for _, ms := range []int64{s.SessionMs, s.TransactionMs, s.PollMs} {
 		if timeout := time.Duration(ms) * time.Millisecond; timeout > 0 {
-			v.shortest = min(cmp.Or(v.shortest, timeout), timeout)
+			v.Shortest = min(cmp.Or(v.Shortest, timeout), timeout)
 		}
 	}
-	v.session = time.Duration(max(s.SessionMs, s.TransactionMs)) * time.Millisecond
-	e.Under, e.Unprovoked = v.survivable(j.Faults, e.At)
+	v.Session = time.Duration(max(s.SessionMs, s.TransactionMs)) * time.Millisecond
+	e.Under, e.Unprovoked = v.Survivable(j.Faults, e.At)
 	isForced := j.gotFatalError(e)
 	if len(s.Requests) == 0 || isForced {
 		e.Under = nil
 	}
 	if e.At >= j.Working && !j.AllowsCrashLoops && (e.Unprovoked || !isForced) {
-		e.Calm = v.calm(j.Faults, e.At)
+		e.Calm = v.Calm(j.Faults, e.At)
 	}
 	return e
 }

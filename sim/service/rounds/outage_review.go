@@ -48,9 +48,9 @@ func (e Ended) Review(b *promise.Check, allowed time.Duration) (service.Standsti
 		return service.Standstill{}, nil
 	}
 	work := WorkOn(b.Records, effects)
-	longest, open, since := standstills(work, o.alone, e.at)
+	longest, open, since := Standstills(work, o.alone, e.at)
 	if o.served > 0 {
-		stood, _, _ := standstills(work, o.served, min(e.at, cmp.Or(since, e.at)))
+		stood, _, _ := Standstills(work, o.served, min(e.at, cmp.Or(since, e.at)))
 		o.warnOfLateRecovery(stood)
 	}
 	switch {
@@ -73,9 +73,9 @@ func (e Ended) Review(b *promise.Check, allowed time.Duration) (service.Standsti
 	return o.Standstill, nil
 }
 
-// standstills takes work in the order of its beginnings. It returns the longest time within a span for which the same work was the
+// Standstills takes work in the order of its beginnings. It returns the longest time within a span for which the same work was the
 // oldest unfinished one. open is the index of that work at the end, or -1, and since is when it became the oldest.
-func standstills(work []Work, from, to time.Duration) (longest time.Duration, open int, since time.Duration) {
+func Standstills(work []Work, from, to time.Duration) (longest time.Duration, open int, since time.Duration) {
 	since = from
 	for i, w := range work {
 		if w.From >= to {

@@ -45,23 +45,23 @@ const (
 	catchUp = 3 * time.Second
 )
 
-// victim is a machine whose program has ended.
-type victim struct {
-	machine           string
-	replicas, brokers []string
-	hasPeers          bool          // its service calls more than Kafka
-	hasStore          bool          // see ExitJudge; it fails with the links to all brokers
-	shortest          time.Duration // of its announced timeouts; 0 without any
-	session           time.Duration // the longer one of its timeouts for sessions and transactions
-	isClient          func(node string) bool
-	failsOver         func(broker string) bool
+// Victim is a machine whose program has ended. ExitJudge describes it from a run.
+type Victim struct {
+	Machine           string
+	Replicas, Brokers []string
+	HasPeers          bool          // its service calls more than Kafka
+	HasStore          bool          // see ExitJudge; it fails with the links to all brokers
+	Shortest          time.Duration // of its announced timeouts; 0 without any
+	Session           time.Duration // the longer one of its timeouts for sessions and transactions
+	IsClient          func(node string) bool
+	FailsOver         func(broker string) bool
 }
 
-// survivable returns the faults before an exit, or nil unless clients normally survive all of them together. One severe fault among them
+// Survivable returns the faults before an exit, or nil unless clients normally survive all of them together. One severe fault among them
 // excuses the exit, because no run tells which fault was the cause.
-func (v victim) survivable(log FaultLog, at time.Duration) (under []string, unprovoked bool) {
+func (v Victim) Survivable(log FaultLog, at time.Duration) (under []string, unprovoked bool) {
 	log = xslices.Filter(log, func(f loggedFault) bool { return v.weigh(f) != weightless })
-	log = log.before(at, max(v.session, leastAftermath)+exits.LongestShutdown)
+	log = log.before(at, max(v.Session, leastAftermath)+exits.LongestShutdown)
 	with := func(b burden) FaultLog {
 		return xslices.Filter(log, func(f loggedFault) bool { return v.weigh(f) == b })
 	}
@@ -77,8 +77,8 @@ func (v victim) survivable(log FaultLog, at time.Duration) (under []string, unpr
 	return under, len(log) == 0
 }
 
-// calm returns how long ago the last fault ended, or 0 if its aftermath may last.
-func (v victim) calm(log FaultLog, at time.Duration) time.Duration {
+// Calm returns how long ago the last fault ended, or 0 if its aftermath may last.
+func (v Victim) Calm(log FaultLog, at time.Duration) time.Duration {
 	var ended time.Duration
 	for _, f := range xslices.Filter(log, func(f loggedFault) bool { return f.from <= at && v.weigh(f) != weightless }) {
 		if at < f.recovered() {
@@ -89,7 +89,7 @@ func (v victim) calm(log FaultLog, at time.Duration) time.Duration {
 	return at - ended
 }
 
-func (v victim) weigh(f loggedFault) burden {
+func (v Victim) weigh(f loggedFault) burden {
 	switch {
 	case service.IsShape(f.Fault), slices.Contains(weightlessEvents, f.Action):
 		return weightless
@@ -113,8 +113,8 @@ func (v victim) weigh(f loggedFault) burden {
 
 // areBrief reports whether each series of delays has stayed below the timeouts until a time. A third of a session may have passed since
 // the last heartbeat. A failover next to a delay adds to it.
-func (v victim) areBrief(delays, absences FaultLog, at time.Duration) bool {
-	limit := min(cmp.Or(v.shortest, usualRequestTimeout), usualRequestTimeout) * 2 / 3
+func (v Victim) areBrief(delays, absences FaultLog, at time.Duration) bool {
+	limit := min(cmp.Or(v.Shortest, usualRequestTimeout), usualRequestTimeout) * 2 / 3
 	var from, to time.Duration
 	for i, f := range delays {
 		if i == 0 || f.from > to+catchUp {
@@ -134,33 +134,33 @@ func (v victim) areBrief(delays, absences FaultLog, at time.Duration) bool {
 }
 
 // leaveKafkaWorking reports whether only one broker was away at a time, and others could take over.
-func (v victim) leaveKafkaWorking(absences FaultLog) bool {
+func (v Victim) leaveKafkaWorking(absences FaultLog) bool {
 	for i, f := range absences {
 		back := f.to + backAfterCrash
 		if f.Action == faults.Stop || f.Action == faults.Roll {
 			back = max(f.to+backAfterStop, f.from+backAfterCrash) // it also waits for its old session
 		}
 		overlaps := func(next loggedFault) bool { return next.nodes[0] != f.nodes[0] && next.from < back }
-		if !v.failsOver(f.nodes[0]) || slices.ContainsFunc(absences[i+1:], overlaps) {
+		if !v.FailsOver(f.nodes[0]) || slices.ContainsFunc(absences[i+1:], overlaps) {
 			return false
 		}
 	}
 	return true
 }
 
-func (v victim) isBroker(node string) bool { return slices.Contains(v.brokers, node) }
+func (v Victim) isBroker(node string) bool { return slices.Contains(v.Brokers, node) }
 
 // mayNeed reports whether a node may be a store or another peer of the service, or a part of the cluster that is no broker.
-func (v victim) mayNeed(node string) bool {
-	return !v.isBroker(node) && !slices.Contains(v.replicas, node) && (v.hasPeers || !v.isClient(node))
+func (v Victim) mayNeed(node string) bool {
+	return !v.isBroker(node) && !slices.Contains(v.Replicas, node) && (v.HasPeers || !v.IsClient(node))
 }
 
 // isOfOthers reports whether a fault can reach the machine only as a rebalance. With a store, other replicas may keep their locks.
-func (v victim) isOfOthers(f loggedFault) bool {
-	return !v.hasPeers && !slices.Contains(f.nodes, v.machine) && v.isClient(f.nodes[0])
+func (v Victim) isOfOthers(f loggedFault) bool {
+	return !v.HasPeers && !slices.Contains(f.nodes, v.Machine) && v.IsClient(f.nodes[0])
 }
 
-func (v victim) ofProcess(f loggedFault) burden {
+func (v Victim) ofProcess(f loggedFault) burden {
 	switch {
 	case len(f.nodes) == 1 && v.isBroker(f.nodes[0]):
 		return brokerAway
@@ -168,7 +168,7 @@ func (v victim) ofProcess(f loggedFault) burden {
 		return severe
 	case f.Action == faults.Kill, f.Action == faults.Stop:
 		return routine
-	case v.hasPeers: // its calls time out, and its locks stay
+	case v.HasPeers: // its calls time out, and its locks stay
 		return severe
 	case f.Action.Downs(), v.isOfOthers(f):
 		return routine
@@ -176,41 +176,41 @@ func (v victim) ofProcess(f loggedFault) burden {
 	return delay
 }
 
-func (v victim) ofLink(f loggedFault) burden {
+func (v Victim) ofLink(f loggedFault) burden {
 	rest, clients := faults.Target{Node: faults.Rest}, faults.Target{Node: faults.Everyone}
-	brokers := xslices.Count(v.brokers, func(name string) bool { return slices.Contains(f.nodes, name) })
+	brokers := xslices.Count(v.Brokers, func(name string) bool { return slices.Contains(f.nodes, name) })
 	ofOneBroker := len(f.Left) == 1 && f.Left[0] != rest && v.isBroker(f.nodes[0])
 	isCut := f.Action == faults.Cut
 	switch {
 	case ofOneBroker && brokers > 1 && (isCut || f.Action == faults.Clog):
 		// A broker that clients still reach gives them old metadata for as long as the fault lasts.
-		isGone := !f.OneWay && brokers == len(v.brokers) && slices.Contains(f.Right, clients)
+		isGone := !f.OneWay && brokers == len(v.Brokers) && slices.Contains(f.Right, clients)
 		if isGone || f.to-f.from <= backAfterCrash {
 			return brokerAway
 		}
 		return severe
 	case v.isOfOthers(f):
 		return routine
-	case !ofOneBroker && (brokers == 0 || slices.ContainsFunc(f.nodes, v.mayNeed)), v.hasStore && slices.Contains(f.Right, rest):
+	case !ofOneBroker && (brokers == 0 || slices.ContainsFunc(f.nodes, v.mayNeed)), v.HasStore && slices.Contains(f.Right, rest):
 		return severe
 	case catalog.Of(f.Action).EndsAtOnce(), f.Action == faults.Slow && f.By <= clock.Second/2:
 		return routine
-	case isCut && brokers >= min(2, len(v.brokers)), brokers > 1 && !slices.Contains(f.nodes, v.machine):
+	case isCut && brokers >= min(2, len(v.Brokers)), brokers > 1 && !slices.Contains(f.nodes, v.Machine):
 		return severe
 	}
 	return delay
 }
 
-func (v victim) ofHold(f loggedFault) burden {
+func (v Victim) ofHold(f loggedFault) burden {
 	name, isResponse := strings.CutSuffix(f.Class, plan.AnswerSuffix)
 	toClients := isResponse && slices.ContainsFunc(plan.HoldClasses, func(c plan.HoldClass) bool { return c.Name == name && c.From&plan.FromClients != 0 })
-	if toClients || v.isClient(f.nodes[0]) { // the whole group waits for the held join of one member
+	if toClients || v.IsClient(f.nodes[0]) { // the whole group waits for the held join of one member
 		return delay
 	}
 	return severe
 }
 
-func (v victim) ofRefusal(f loggedFault) burden {
+func (v Victim) ofRefusal(f loggedFault) burden {
 	r, err := plan.RefusalOf(f.Fault)
 	// At a broker, "any" has errors that only nodes and simulated clients must retry.
 	hasOthers := !f.RefusesClient() && f.Error == faults.AnyError && slices.ContainsFunc(plan.RetriableErrors(r.Name), func(name string) bool {

@@ -19,7 +19,7 @@ import (
 func OldRequests(stage *run.Stage, name string, machines []string) (gap verdict.Shortfall, has bool) {
 	var old []string
 	for _, machine := range machines {
-		old = xslices.Union(old, removedVersions(run.TapOf(stage).UseOf(machine).Oldest))
+		old = xslices.Union(old, RemovedVersions(run.TapOf(stage).UseOf(machine).Oldest))
 	}
 	if len(old) == 0 || run.EngineOf(stage) != nil {
 		return gap, false
@@ -28,8 +28,8 @@ func OldRequests(stage *run.Stage, name string, machines []string) (gap verdict.
 		Text: fmt.Sprintf("%s sent %s, which Kafka 4 rejects by closing the connection (KIP-896)", name, phrase.List(old, "and"))}, true
 }
 
-// removedVersions returns those of the sent requests that are too old for Trial's brokers.
-func removedVersions(sent map[kmsg.Key]int16) (list []string) {
+// RemovedVersions returns those of the sent requests that are too old for Trial's brokers.
+func RemovedVersions(sent map[kmsg.Key]int16) (list []string) {
 	for _, key := range slices.Sorted(maps.Keys(sent)) {
 		if version := sent[key]; version >= 0 && version < kafka.OldestVersion(int16(key)) {
 			list = append(list, fmt.Sprintf("%s v%d", key.Name(), version))

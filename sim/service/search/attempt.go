@@ -27,7 +27,6 @@ type Attempt struct {
 	since  int             // the version of the run that has shown Window
 	// earlier, unless it is nil, waits for the attempts before this one, and returns the mistakes so far.
 	earlier func() []sighting
-	retimed bool // see Search.retime
 
 	// Limit, unless it is 0, ends each wait for a service so long after its last progress. A slow pace adds to it.
 	Limit time.Duration
@@ -35,6 +34,8 @@ type Attempt struct {
 	Branch, Hasty, Spares bool
 	// Counts says that the run may decide the verdict. Confirms says that it repeats such a run.
 	Counts, Confirms bool
+	// Retimed says that the run repeats a scenario with later faults, only to complete a baseline.
+	Retimed bool
 	// HandsOver asks for Outcome.Handover. Only simrun try has one.
 	HandsOver bool
 

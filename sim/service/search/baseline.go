@@ -49,7 +49,7 @@ func (s *Search) sightSurvey(o *Outcome) {
 	if whole.Situation != nil && s.Situations != nil && whole.Window == nil && !o.isOnlySurvey() {
 		s.Situations.Passed(*whole.Situation, whole.Missed, whole.Seen)
 	}
-	if !whole.retimed { // the check has only the windows of its own timings
+	if !whole.Retimed { // the check has only the windows of its own timings
 		s.noteWindows(whole)
 	}
 	s.warnOfRepairs(whole)
@@ -77,7 +77,7 @@ func (s *Search) noteTried(o *Outcome) {
 		if !s.Selection.Requires(*x) {
 			a.Purpose = Advising
 		}
-		a.Spares, a.Own, a.retimed = o.Spares, o.Own, true
+		a.Spares, a.Own, a.Retimed = o.Spares, o.Own, true
 		s.attempts = append(s.attempts, a)
 	}
 }

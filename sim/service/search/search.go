@@ -278,7 +278,7 @@ func (s *Search) add(o *Outcome) {
 	}
 	if o.Excused {
 		s.Rounds -= len(o.Schedule)
-	} else if o.escalated && !o.isForWindow() && !o.retimed { // noteKill and retime count their own runs
+	} else if o.escalated && !o.isForWindow() && !o.Retimed { // noteKill and retime count their own runs
 		s.Rounds += len(o.Schedule)
 	}
 	s.countWeakness(o)

@@ -49,7 +49,7 @@ func (s *Search) surveyFirst(ctx context.Context, a Attempt) (o *Outcome) {
 // isReported reports whether a further timing or window needs only its survey: its situation has failed before, and a second run would
 // end at a confirmed mistake.
 func (a Attempt) isReported(whole *Outcome) bool {
-	if a.earlier == nil || !a.retimed && !a.isForWindow() || a.WarnsOnly() || whole.Result != Pass {
+	if a.earlier == nil || !a.Retimed && !a.isForWindow() || a.WarnsOnly() || whole.Result != Pass {
 		return false
 	}
 	first, all := whole.Met.Surveyed[0], xslices.Filter(a.earlier(), sighting.failsTrial)

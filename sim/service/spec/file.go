@@ -108,7 +108,7 @@ func (v value) spec(s *Spec) {
 			s.Promises = nil
 			s.AllowsCrashLoops = false
 			v.named(func(name string, v value) {
-				if kind, _ := parseKind(name); kind == promise.NoCrashLoop && !v.isNull() && !v.yes() {
+				if kind, _ := ParseKind(name); kind == promise.NoCrashLoop && !v.isNull() && !v.yes() {
 					s.AllowsCrashLoops = true
 				} else {
 					s.Promises = append(s.Promises, v.promise(name))

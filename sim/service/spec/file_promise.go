@@ -12,7 +12,7 @@ import (
 )
 
 func (v value) promise(name string) *Promise {
-	kind, err := parseKind(name)
+	kind, err := ParseKind(name)
 	v.check(err)
 	p := &Promise{Place: v.place(), Kind: kind}
 	switch {
@@ -36,7 +36,7 @@ func (v value) promise(name string) *Promise {
 	text := func(to *string) func(value) { return func(v value) { *to = v.text() } }
 	selector := func(to *Selector) func(value) {
 		return func(v value) {
-			*to, err = parseSelector(v.text())
+			*to, err = ParseSelector(v.text())
 			v.check(err)
 		}
 	}

@@ -63,7 +63,7 @@ func (p *Promise) hasTarget() bool { return !IsAboutResult(p.Kind) && p.Target()
 func (f *Flags) parseKinds(s *Spec) (kinds []promise.Kind, err error) {
 	for _, text := range f.Promises {
 		name, off := strings.CutSuffix(text, "=false")
-		kind, err := parseKind(name)
+		kind, err := ParseKind(name)
 		switch {
 		case err != nil:
 			return nil, Place("--promise").Errorf("%v", err)
@@ -93,10 +93,10 @@ func (f *Flags) promise() (p *Promise, err error) {
 		return nil, Place("--lines").Errorf("%v", err)
 	}
 	if f.By != "" {
-		p.By, err = parseSelector(f.By)
+		p.By, err = ParseSelector(f.By)
 	}
 	if f.As != "" && err == nil {
-		p.As, err = parseSelector(f.As)
+		p.As, err = ParseSelector(f.As)
 	}
 	if err != nil {
 		return nil, Place("--by and --as").Errorf("%v", err)

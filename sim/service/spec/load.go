@@ -253,7 +253,7 @@ func (l *Load) parse(text string, like Template) error {
 			continue
 		}
 		at := Place(fmt.Sprint(l.File, ":", n+1))
-		t, how, err := parseLine(line, like)
+		t, how, err := ParseLine(line, like)
 		if err != nil {
 			return at.Errorf("%v", err)
 		}

@@ -28,9 +28,9 @@ const (
 	asRecord = `To describe a record, write only "key", "headers" and "value", in lower case`
 )
 
-// parseLine parses a line of a file. like has the key and the headers of the load. remark says how a line was read, if a user may
+// ParseLine parses a line of a file. like has the key and the headers of the load. remark says how a line was read, if a user may
 // have meant it otherwise.
-func parseLine(line string, like Template) (t Template, remark string, err error) {
+func ParseLine(line string, like Template) (t Template, remark string, err error) {
 	if err := json.Unmarshal([]byte(masked(line)), new(json.RawMessage)); err != nil {
 		return like, "", fmt.Errorf(`the line is not JSON (%v); write one value per line, or {"key": ..., "value": ..., "headers": {...}}. `+
 			`jq -c puts each value in one line, and jq -c '.[]' each element of a list`, err)

@@ -71,8 +71,8 @@ func Name(k promise.Kind) string {
 	return b.String()
 }
 
-// parseKind parses the name of a kind, in the form of files or in that of Go.
-func parseKind(name string) (promise.Kind, error) {
+// ParseKind parses the name of a kind, in the form of files or in that of Go.
+func ParseKind(name string) (promise.Kind, error) {
 	plain := strings.NewReplacer("-", "", "_", "", " ", "").Replace(strings.TrimPrefix(name, "exactly"))
 	if i := slices.IndexFunc(Kinds, func(k promise.Kind) bool { return strings.EqualFold(string(k), plain) }); i >= 0 {
 		return Kinds[i], nil
@@ -86,8 +86,8 @@ type Selector struct {
 	ID   func(promise.Record) string `json:"-"`
 }
 
-// parseSelector parses "key", "value", "header NAME" or "field PATH". A colon may replace the space.
-func parseSelector(text string) (Selector, error) {
+// ParseSelector parses "key", "value", "header NAME" or "field PATH". A colon may replace the space.
+func ParseSelector(text string) (Selector, error) {
 	what, name := strings.TrimSpace(text), ""
 	if i := strings.IndexAny(what, " :="); i >= 0 {
 		what, name = what[:i], strings.TrimSpace(what[i+1:])

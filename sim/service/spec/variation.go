@@ -130,11 +130,11 @@ func (c Change) sample() string {
 	if !c.hasValue() {
 		return ""
 	}
-	return c.Part.whole(c.Part.RecordWith(c.Line, c.sampleValues()).Value.Text, c.Line, sampleNumber, DefaultDate)
+	return c.Part.WithGenerated(c.Part.RecordWith(c.Line, c.sampleValues()).Value.Text, c.Line, sampleNumber, DefaultDate)
 }
 
-// whole adds the fields that the schema of the load generates to a value.
-func (l *Load) whole(value string, i, n int, now time.Time) string {
+// WithGenerated adds the fields that the schema of the load generates to a value.
+func (l *Load) WithGenerated(value string, i, n int, now time.Time) string {
 	if l.ValueFormat.schema == nil {
 		return value
 	}
@@ -222,7 +222,7 @@ func (c *Change) Apply(l *Load, x Template, i, n int, now time.Time) Template {
 	if c == nil || c.Part != l || c.path == nil {
 		return x
 	}
-	text, value := l.whole(x.Value.Text, i, n, now), c.Value
+	text, value := l.WithGenerated(x.Value.Text, i, n, now), c.Value
 	f := fieldIn(text, c.Field)
 	if f.path == nil { // a generated record may have another alternative than the sample
 		return x

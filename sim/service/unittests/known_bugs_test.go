@@ -29,7 +29,7 @@ func TestABugIsNamedOnlyWithItsLibraryAndItsFrames(t *testing.T) {
 		{"kafkajs", "adds moved", known.Symptom{}, false},
 		{"kgo", "adds moved", stops, false},
 	} {
-		if got := play(c.library, c.steps).Bug(c.symptom); (got != nil) != c.isNamed {
+		if got := standstillAfter(c.library, c.steps).Bug(c.symptom); (got != nil) != c.isNamed {
 			t.Errorf("%+v: %+v", c, got)
 		}
 	}

@@ -13,8 +13,8 @@ import (
 	"trial/sim/service/known"
 )
 
-// play passes the frames of some steps through a tap, a second for each. The record in-1@5 has no effect a minute later.
-func play(library, steps string) *known.Standstill {
+// standstillAfter passes the frames of some steps through a tap, a second for each. The record in-1@5 has no effect a minute later.
+func standstillAfter(library, steps string) *known.Standstill {
 	s := &known.Standstill{Tap: wiretap.New(), Replicas: []known.Replica{{Name: "app-1"}}, Partition: wiretap.Partition{Topic: "in", Number: 1}, Offset: 5}
 	s.Tap.AddTopic("in", [16]byte{1})
 	s.Tap.Opened(1, 1, "app-1", "n1:9092")
@@ -115,7 +115,7 @@ func TestAProblemExplainsOnlyItsOwnSymptomInItsOwnLibrary(t *testing.T) {
 		{"kgo", "static gets-0", ""},
 		{"kgo", "static gets-0 restart gets-1", ""},
 	} {
-		p := play(c.library, c.steps).Problem()
+		p := standstillAfter(c.library, c.steps).Problem()
 		if (p == nil) != (c.want == "") || p != nil && !strings.Contains(p.Evidence, c.want) {
 			t.Errorf("%+v: %+v", c, p)
 		}
@@ -130,7 +130,7 @@ func TestOnlyLibrdkafkaStopsAtTheFirstLoad(t *testing.T) {
 
 func TestOnlyAnOffsetFetchThatIsNotRetriedForcesAnExit(t *testing.T) {
 	for steps, want := range map[string]bool{"gets-1 refused": true, "gets-1 loading": false} {
-		if s := play("librdkafka", steps); known.ForcesExit(s.Tap, "app-1", 0, s.Now) != want {
+		if s := standstillAfter("librdkafka", steps); known.ForcesExit(s.Tap, "app-1", 0, s.Now) != want {
 			t.Errorf("%s: want %v", steps, want)
 		}
 	}

@@ -38,7 +38,11 @@ func TestExplanationsNameTheCauseOfMutants(t *testing.T) {
 					continue
 				}
 				s := Verdict(r)
-				if !regexp.MustCompile(cause).MatchString(texts(s)) {
+				text := s.Headline
+				for _, x := range s.Steps {
+					text += "\n" + x.Text
+				}
+				if !regexp.MustCompile(cause).MatchString(text) {
 					t.Errorf("seed %d:\n%s", seed, s.Text())
 				}
 				return

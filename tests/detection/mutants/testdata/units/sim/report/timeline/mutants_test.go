@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"slices"
 	"testing"
 
 	"trial/clock"
@@ -28,6 +29,15 @@ func found(t *testing.T, mutant string) *Doc {
 	}
 	t.Fatal("no seed detects the mutant")
 	return nil
+}
+
+// sum is the inverse of differences.
+func sum(steps []int64) []int64 {
+	sums := slices.Clone(steps)
+	for i := 1; i < len(sums); i++ {
+		sums[i] += sums[i-1]
+	}
+	return sums
 }
 
 // A coordinator confirms an offset commit that only it has: the timeline shows the request, and at this instant the

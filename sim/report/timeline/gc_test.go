@@ -1,5 +1,0 @@
-package timeline
-
-import "trial/internal/machine/lessgc"
-
-func init() { lessgc.Set() }

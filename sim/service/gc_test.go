@@ -1,5 +1,0 @@
-package service
-
-import "trial/internal/machine/lessgc"
-
-func init() { lessgc.Set() }

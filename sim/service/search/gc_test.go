@@ -1,5 +1,0 @@
-package search
-
-import "trial/internal/machine/lessgc"
-
-func init() { lessgc.Set() }

@@ -1,5 +1,0 @@
-package strimzi
-
-import "trial/internal/machine/lessgc"
-
-func init() { lessgc.Set() }
