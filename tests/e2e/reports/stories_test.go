@@ -1,4 +1,4 @@
-package clusters
+package reports
 
 import (
 	"fmt"
