@@ -52,10 +52,10 @@ func (c *confirmFlag) check(f *pflag.FlagSet, trial *spec.Spec) error {
 }
 
 // confirmations returns the three settings without results. That of the replay is the first.
-func (t *tryCommand) confirmations() []report.Confirmation {
-	own, other := report.Setting{Engine: brokers.Own, RealTime: t.RealTime}, "kafka:"+cmp.Or(t.trial.Release, confirmingRelease)
-	if t.trial.OtherEngine() {
-		own.Engine, other = t.trial.Engine, t.trial.Engine
+func (t *TryCommand) confirmations() []report.Confirmation {
+	own, other := report.Setting{Engine: brokers.Own, RealTime: t.RealTime}, "kafka:"+cmp.Or(t.Trial.Release, confirmingRelease)
+	if t.Trial.OtherEngine() {
+		own.Engine, other = t.Trial.Engine, t.Trial.Engine
 	}
 	list := []report.Confirmation{
 		{Setting: report.Setting{Engine: brokers.Own}, Where: "in the simulation"},
@@ -67,7 +67,7 @@ func (t *tryCommand) confirmations() []report.Confirmation {
 }
 
 // confirmFailure adds the results of all settings to the report of a replay. The standard error gets each result at once.
-func (t *tryCommand) confirmFailure(ctx context.Context, cmd *cobra.Command, args []string, rep *report.Report) {
+func (t *TryCommand) confirmFailure(ctx context.Context, cmd *cobra.Command, args []string, rep *report.Report) {
 	if rep.Verdict != report.Pass && rep.Verdict != report.Fail { // the report says why there is no failure to confirm
 		return
 	}
@@ -100,10 +100,10 @@ func (t *tryCommand) confirmFailure(ctx context.Context, cmd *cobra.Command, arg
 }
 
 // repeat runs the faults of a failure in the setting of c. An error says why that is not possible.
-func (t *tryCommand) repeat(ctx context.Context, cmd *cobra.Command, args []string, failed *report.Run, c *report.Confirmation) (*report.Report, error) {
+func (t *TryCommand) repeat(ctx context.Context, cmd *cobra.Command, args []string, failed *report.Run, c *report.Confirmation) (*report.Report, error) {
 	if why := simprogram.VirtualTime(); why != nil && !c.RealTime {
 		return nil, why
-	} else if err := t.trial.CheckFaultsOnKafka(c.Engine); err != nil && brokers.IsOther(c.Engine) {
+	} else if err := t.Trial.CheckFaultsOnKafka(c.Engine); err != nil && brokers.IsOther(c.Engine) {
 		return nil, err
 	}
 	x := *t
@@ -143,7 +143,7 @@ func (t *tryCommand) repeat(ctx context.Context, cmd *cobra.Command, args []stri
 }
 
 // checkRealTime returns why a failure is not repeated in real time, or nil.
-func (t *tryCommand) checkRealTime(trial *spec.Spec, failed *report.Run, takes time.Duration) error {
+func (t *TryCommand) checkRealTime(trial *spec.Spec, failed *report.Run, takes time.Duration) error {
 	if trial.ComposeFiles != nil {
 		return errors.New("host names from a Compose file work only in virtual time")
 	} else if err := cmp.Or(trial.CheckRealTime(), failed.Fixed.CheckRealTime()); err != nil {

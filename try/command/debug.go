@@ -64,16 +64,16 @@ func (l *lookFlags) debugging(cmd *cobra.Command, args []string) (*debugger.Opti
 }
 
 // runTrial runs the trial, with a debugger unless d is nil. It ends the reports of progress.
-func (t *tryCommand) runTrial(ctx context.Context, cmd *cobra.Command, d *debugger.Options, status *cli.Progress) (*report.Report, error) {
+func (t *TryCommand) runTrial(ctx context.Context, cmd *cobra.Command, d *debugger.Options, status *cli.Progress) (*report.Report, error) {
 	silence := sync.OnceFunc(status.End)
 	defer silence()
 	if d == nil {
-		return runner.Run(ctx, t.trial, t.Options)
+		return runner.Run(ctx, t.Trial, t.Options)
 	}
 	out := cmd.ErrOrStderr()
 	d.Say = func(text string) {
 		silence()
-		fmt.Fprintln(out, t.trial.Hide(text))
+		fmt.Fprintln(out, t.Trial.Hide(text))
 	}
 	if attached, _ := cmd.Flags().GetBool("attached"); !attached {
 		file, isFile := cmd.InOrStdin().(*os.File)
@@ -82,7 +82,7 @@ func (t *tryCommand) runTrial(ctx context.Context, cmd *cobra.Command, d *debugg
 			d.Lines = linesOf(ctx, cmd.InOrStdin())
 		}
 	}
-	return runner.Debug(ctx, t.trial, t.Options, *d, func(found *report.Report) {
+	return runner.Debug(ctx, t.Trial, t.Options, *d, func(found *report.Report) {
 		status.Above(func() {
 			fmt.Fprintf(out, "%s\nReplaying this run for the debugger.\n", found.ForTerminal(cli.Columns(out)).Text())
 		})

@@ -65,7 +65,7 @@ func (f *frameworkTest) rerunLine(seed uint64, faults string) string {
 
 // joinTest lets the report say how the test repeats a failure. If replay is such a value of replayVariable for this test, its
 // run replaces the search. Other tests are tried as usual, so a forgotten variable does not turn them off.
-func (t *tryCommand) joinTest(replay string) error {
+func (t *TryCommand) joinTest(replay string) error {
 	if t.test.name == "" {
 		return nil
 	}

@@ -17,7 +17,7 @@ import (
 )
 
 // writeDraft is simrun try --init. It also writes the file if the project does not run yet, because the remedy belongs there.
-func (t *tryCommand) writeDraft(ctx context.Context, cmd *cobra.Command, args []string) error {
+func (t *TryCommand) writeDraft(ctx context.Context, cmd *cobra.Command, args []string) error {
 	files := args
 	if t.file != "" {
 		files = append([]string{t.file}, args...)

@@ -79,7 +79,7 @@ func firstGiven(f *pflag.FlagSet, names ...string) string {
 }
 
 // ask runs the command of a question. Its error has the first status that is not 0.
-func (t *tryCommand) ask(ctx context.Context, cmd *cobra.Command, q look.Question) error {
+func (t *TryCommand) ask(ctx context.Context, cmd *cobra.Command, q look.Question) error {
 	status := cli.StartStatus(cmd.ErrOrStderr(), len(q.At), "moments")
 	p := &answerPrinter{stdout: cmd.OutOrStdout(), stderr: cmd.ErrOrStderr(), json: t.json, silence: sync.OnceFunc(status.End)}
 	defer p.silence()
@@ -94,7 +94,7 @@ func (t *tryCommand) ask(ctx context.Context, cmd *cobra.Command, q look.Questio
 		file, isFile := cmd.InOrStdin().(*os.File)
 		q.Prompt = isFile && term.IsTerminal(int(file.Fd())) && !t.json
 	}
-	code, err := runner.Ask(ctx, t.trial, t.Options, q)
+	code, err := runner.Ask(ctx, t.Trial, t.Options, q)
 	switch {
 	case ctx.Err() != nil:
 		return cli.ErrInterrupted

@@ -144,7 +144,7 @@ func addMistakes(cmd *cobra.Command, file string, entries ...baseline.Entry) err
 
 // offerShortfalls lets the user accept what a pass has left out. The remedy for a replay is the whole trial, so a replay has offers
 // only if --strict fails it, and leaves the file with all mistakes of that trial alone.
-func (t *tryCommand) offerShortfalls(rep *report.Report) {
+func (t *TryCommand) offerShortfalls(rep *report.Report) {
 	isReplay := t.Replays || t.test.replayed || t.look.debugs()
 	if isReplay && !rep.Strict {
 		return
@@ -157,12 +157,12 @@ func (t *tryCommand) offerShortfalls(rep *report.Report) {
 
 // trialName tells the trials of a folder apart: by their files, or by the topics of their commands. Names of tests, paths of
 // interpreters and versions of jars differ between a computer and CI.
-func (t *tryCommand) trialName(cmd *cobra.Command, args []string) string {
+func (t *TryCommand) trialName(cmd *cobra.Command, args []string) string {
 	if cmd.ArgsLenAtDash() != 0 || len(args) == 0 {
-		return filepath.Base(cmp.Or(t.file, strings.Join(args, ""), defaultFile(t.trial)))
+		return filepath.Base(cmp.Or(t.file, strings.Join(args, ""), defaultFile(t.Trial)))
 	}
 	from := cmp.Or(strings.Join(xslices.Union(t.In), ", "), "load")
-	return t.trial.Hide(from + " to " + cmp.Or(t.Out, t.Calls, t.Lines, "result"))
+	return t.Trial.Hide(from + " to " + cmp.Or(t.Out, t.Calls, t.Lines, "result"))
 }
 
 func defaultFile(trial *spec.Spec) string {

@@ -8,9 +8,9 @@ import (
 	"trial/try/internal/report"
 )
 
-// hideOutputs keeps the files of this command out of the images of a trial. A replay line has no --junit, so it takes the files of
+// HideOutputs keeps the files of this command out of the images of a trial. A replay line has no --junit, so it takes the files of
 // the recorded command from its record.
-func (t *tryCommand) hideOutputs(trial *spec.Spec) {
+func (t *TryCommand) HideOutputs(trial *spec.Spec) {
 	trial.HideFromBuilds(t.artifacts, t.junit.Name, t.summary.file(), t.Corpus, mistakesOf(trial))
 	if t.Recorded == "" {
 		return

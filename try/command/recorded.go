@@ -17,7 +17,7 @@ import (
 )
 
 // takeRecorded applies the file of --recorded to the command line, and returns the arguments.
-func (t *tryCommand) takeRecorded(f *pflag.FlagSet, args []string) ([]string, error) {
+func (t *TryCommand) takeRecorded(f *pflag.FlagSet, args []string) ([]string, error) {
 	args, err := t.completeLine(f, args)
 	if err != nil || t.Recorded == "" {
 		return args, err
@@ -30,7 +30,7 @@ func (t *tryCommand) takeRecorded(f *pflag.FlagSet, args []string) ([]string, er
 
 // moveToCheckout makes the recorded paths into the project mean the present checkout. Otherwise a replay would miss a fix there.
 // A replay line spells out the recorded words, so they count too.
-func (t *tryCommand) moveToCheckout(f *pflag.FlagSet, args []string, record report.Record) {
+func (t *TryCommand) moveToCheckout(f *pflag.FlagSet, args []string, record report.Record) {
 	file, root := t.file, spec.RootOf(".")
 	if f.ArgsLenAtDash() < 0 && len(args) == 1 {
 		file = args[0]
@@ -60,7 +60,7 @@ func (t *tryCommand) moveToCheckout(f *pflag.FlagSet, args []string, record repo
 
 // completeLine fills in flags and arguments from run.json; those that the user gave take precedence. It does nothing if the user
 // chose the faults, as the replay command in a report does.
-func (t *tryCommand) completeLine(f *pflag.FlagSet, args []string) ([]string, error) {
+func (t *TryCommand) completeLine(f *pflag.FlagSet, args []string) ([]string, error) {
 	if t.Recorded == "" || firstGiven(f, "faults", "situations", "rounds", "for") != "" {
 		return args, nil
 	}
@@ -99,7 +99,7 @@ func (t *tryCommand) completeLine(f *pflag.FlagSet, args []string) ([]string, er
 }
 
 // takeFlags sets the flags of a record that were not given.
-func (t *tryCommand) takeFlags(f *pflag.FlagSet, record report.Record) error {
+func (t *TryCommand) takeFlags(f *pflag.FlagSet, record report.Record) error {
 	flags := map[string][]string{"seed": {strconv.FormatUint(record.Seed, 10)}, "faults": {record.Faults}}
 	for name, values := range record.Line.Flags {
 		if !slices.Contains(t.replayed, name) {

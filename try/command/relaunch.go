@@ -36,7 +36,7 @@ const (
 var releaseImage string
 
 // projectToRelaunch returns the trial if it must run in Trial's image. It returns nil for wrong input, which the caller then reports.
-func (t *tryCommand) projectToRelaunch(cmd *cobra.Command, args []string) *spec.Spec {
+func (t *TryCommand) projectToRelaunch(cmd *cobra.Command, args []string) *spec.Spec {
 	wanted := runtime.GOOS != "linux" || os.Getenv(runInVariable) != ""
 	if !wanted || spec.Relaunched() || t.RealTime || cmd.ArgsLenAtDash() >= 0 {
 		return nil
@@ -60,7 +60,7 @@ func (t *tryCommand) projectToRelaunch(cmd *cobra.Command, args []string) *spec.
 }
 
 // relaunch gets the images of a trial here, where the engines and the credentials are, and runs the command in Trial's image.
-func (t *tryCommand) relaunch(ctx context.Context, cmd *cobra.Command, args []string, trial *spec.Spec) error {
+func (t *TryCommand) relaunch(ctx context.Context, cmd *cobra.Command, args []string, trial *spec.Spec) error {
 	if t.look.debugs() {
 		return input.Errorf("--debug isn't available here: this test would run in a container, whose ports a debugger can't reach. Run it on Linux, with %s unset", runInVariable)
 	}
@@ -96,7 +96,7 @@ func (t *tryCommand) relaunch(ctx context.Context, cmd *cobra.Command, args []st
 	return cli.ExitError(status)
 }
 
-func (t *tryCommand) launch(ctx context.Context, flags *pflag.FlagSet, args []string, trial *spec.Spec) (*relaunch.Launch, error) {
+func (t *TryCommand) launch(ctx context.Context, flags *pflag.FlagSet, args []string, trial *spec.Spec) (*relaunch.Launch, error) {
 	err := t.checkOutputs()
 	if err != nil {
 		return nil, err
@@ -106,7 +106,7 @@ func (t *tryCommand) launch(ctx context.Context, flags *pflag.FlagSet, args []st
 	if err != nil {
 		return nil, input.Errorf("services given as images need Trial's own container image here, but %v. Services given as commands need no container", err)
 	}
-	t.hideOutputs(trial)
+	t.HideOutputs(trial)
 	images, cache, err := trial.HandOverImages()
 	if err != nil {
 		return nil, err
@@ -144,7 +144,7 @@ func mountsOf(writable bool, paths ...string) (mounts []relaunch.Mount) {
 }
 
 // checkOutputs refuses results that root has left, before a search whose files would be lost.
-func (t *tryCommand) checkOutputs() error {
+func (t *TryCommand) checkOutputs() error {
 	paths := []string{t.Corpus}
 	if t.artifacts != "" {
 		paths = append(paths, t.artifacts, report.OutputIn(t.artifacts))

@@ -29,8 +29,8 @@ var neverReplaced = map[string]string{
 // withoutBearing are the flags that do not change what a pass means. Scripts and the packages replace their own defaults of them.
 var withoutBearing = strings.Fields("verbose artifacts keep-output json junit summary test test-command attached jobs patience shrink-runs keep-going cold strict budget")
 
-// settleRepeats joins or refuses the values of a flag that takes one, or keeps for the report that the last one has replaced others.
-func (t *tryCommand) settleRepeats(cmd *cobra.Command) (err error) {
+// SettleRepeats joins or refuses the values of a flag that takes one, or keeps for the report that the last one has replaced others.
+func (t *TryCommand) SettleRepeats(cmd *cobra.Command) (err error) {
 	for _, r := range cli.Repeats(cmd) {
 		switch {
 		case r.Name == "faults":
@@ -43,7 +43,7 @@ func (t *tryCommand) settleRepeats(cmd *cobra.Command) (err error) {
 		default:
 			fmt.Fprintln(cmd.ErrOrStderr(), "simrun: warning:", r)
 			if !slices.Contains(withoutBearing, r.Name) {
-				t.dropped = append(t.dropped, verdict.Shortfall{Code: "flag-repeated", Subject: "values of --" + r.Name, Text: r.String()})
+				t.Dropped = append(t.Dropped, verdict.Shortfall{Code: "flag-repeated", Subject: "values of --" + r.Name, Text: r.String()})
 			}
 		}
 	}

@@ -16,7 +16,7 @@ import (
 )
 
 // scopeFlags adds the flags that say how much of a trial runs, and what its pass requires.
-func (t *tryCommand) scopeFlags(f *pflag.FlagSet) {
+func (t *TryCommand) scopeFlags(f *pflag.FlagSet) {
 	f.BoolVar(&t.List, "list", false, "list the selected fault scenarios; this takes one fault-free run")
 	f.Var(cli.TimeFlag(&t.Budget), "budget", "finish within this `time`, as in 3m, running the most promising scenarios first. Exits with 3 (no verdict) if the regression cases and the quick scenarios don't fit")
 	f.StringVar(&t.shard, "shard", "", "run one `part` of the fault scenarios, as in 1/4 to 4/4 (or 0/4 to 3/4); simrun collect merges the results")
@@ -24,7 +24,7 @@ func (t *tryCommand) scopeFlags(f *pflag.FlagSet) {
 }
 
 // checkScope checks these flags for a command that has begun at a time. The replay of a test ignores the shard of that test.
-func (t *tryCommand) checkScope(f *pflag.FlagSet, begun time.Time) (err error) {
+func (t *TryCommand) checkScope(f *pflag.FlagSet, begun time.Time) (err error) {
 	if t.look.debugs() { // the user decides how long that takes
 		t.Budget = 0
 	} else if f.Changed("budget") && t.Budget <= 0 {
@@ -36,7 +36,7 @@ func (t *tryCommand) checkScope(f *pflag.FlagSet, begun time.Time) (err error) {
 		return input.Errorf("--budget does not limit --confirm, which takes its own time limit, as in --confirm=5m")
 	case t.test.replayed:
 		t.List = false
-	case (isShard || t.List) && len(t.trial.Situations) == 0:
+	case (isShard || t.List) && len(t.Trial.Situations) == 0:
 		return input.Errorf("--%s applies to fault scenarios, so it needs virtual time, and cannot be combined with --rounds or explicit faults", firstGiven(f, "shard", "list"))
 	case isShard:
 		t.Shard, err = service.ParseShard(t.shard)
@@ -48,7 +48,7 @@ func (t *tryCommand) checkScope(f *pflag.FlagSet, begun time.Time) (err error) {
 }
 
 // printList prints the situations of --list as a report names them.
-func (t *tryCommand) printList(cmd *cobra.Command, rep *report.Report) error {
+func (t *TryCommand) printList(cmd *cobra.Command, rep *report.Report) error {
 	var b strings.Builder
 	for _, x := range rep.Situations {
 		fmt.Fprintf(&b, "%s (%s)\n", service.Title(x.Name), x.Family)

@@ -77,7 +77,7 @@ func valuesOf(args []string, flag string) (values []string) {
 }
 
 // saveShard writes the report of a shard for simrun collect.
-func (t *tryCommand) saveShard(rep *report.Report) error {
+func (t *TryCommand) saveShard(rep *report.Report) error {
 	if rep.Part == nil {
 		return nil
 	}

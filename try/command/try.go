@@ -40,7 +40,8 @@ const defaultTrial = "trial.yaml"
 // The defaults of simrun try, which hunt --try has, too.
 const tryShrinkRuns, tryPatience, tryArtifacts = 20, 10 * time.Second, spec.DefaultArtifacts
 
-type tryCommand struct {
+// TryCommand has the flags of simrun try, and the trial that they describe.
+type TryCommand struct {
 	trialFlags
 	runner.Options
 	look                             lookFlags
@@ -50,7 +51,7 @@ type tryCommand struct {
 	summary                          jobSummary
 	test                             frameworkTest
 	artifacts                        string // the flag; a test has a folder in it
-	trial                            *spec.Spec
+	Trial                            *spec.Spec
 	shard                            string
 	strict                           bool
 	rounds                           int
@@ -58,16 +59,17 @@ type tryCommand struct {
 	situations                       []string
 	replayed                         []string            // the names of the flags that a replay line has
 	found                            []string            // the names of those for which short runs have found a value
-	dropped                          []verdict.Shortfall // what the user has asked for and does not get, such as the first value of a flag
+	Dropped                          []verdict.Shortfall // what the user has asked for and does not get, such as the first value of a flag
 }
 
 // Try returns the command try.
 func Try() *cobra.Command {
-	t := &tryCommand{Options: runner.Options{PreferSituations: true}}
-	return t.command()
+	t := &TryCommand{Options: runner.Options{PreferSituations: true}}
+	return t.Command()
 }
 
-func (t *tryCommand) command() *cobra.Command {
+// Command returns the command whose flags fill t.
+func (t *TryCommand) Command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "try [flags] {-- COMMAND... | FILE}",
 		Short: "Test a service in any language with fault injection",
@@ -119,19 +121,19 @@ reports which record was lost, duplicated or stalled, and the events behind it.`
 }
 
 // redact hides the secrets in an error, which also goes to the JUnit file and the job summary. It may precede the spec.
-func (t *tryCommand) redact(args []string, err error) error {
-	if t.trial != nil {
-		return t.trial.Redaction.Error(err)
+func (t *TryCommand) redact(args []string, err error) error {
+	if t.Trial != nil {
+		return t.Trial.Redaction.Error(err)
 	}
 	public := slices.Concat(t.In, []string{t.Out})
 	return secret.Find(secret.Sources{Variables: slices.Concat(os.Environ(), t.Env), Commands: [][]string{args, {t.LoadCommand}}, Public: public}).Error(err)
 }
 
-func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
+func (t *TryCommand) run(cmd *cobra.Command, args []string) error {
 	started := time.Now()
 	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
-	err := t.settleRepeats(cmd)
+	err := t.SettleRepeats(cmd)
 	if err != nil {
 		return err
 	}
@@ -154,7 +156,7 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 }
 
 // runHere reads the trial, runs it in this process, and prints its report.
-func (t *tryCommand) runHere(ctx context.Context, cmd *cobra.Command, args []string, started time.Time) error {
+func (t *TryCommand) runHere(ctx context.Context, cmd *cobra.Command, args []string, started time.Time) error {
 	question, err := t.look.question(cmd.Flags())
 	if err != nil {
 		return err
@@ -169,7 +171,7 @@ func (t *tryCommand) runHere(ctx context.Context, cmd *cobra.Command, args []str
 	} else if err != nil {
 		return err
 	}
-	trial := t.trial
+	trial := t.Trial
 	isReplayLine := t.Recorded != "" && (trial.Schedule != nil || len(trial.Kinds) == 0) || trial.Brief && cmd.Flags().Changed("seed")
 	t.Replays = isReplayLine && !t.test.replayed // a test has its own words for that
 	t.Reruns = t.test.replayed
@@ -178,7 +180,7 @@ func (t *tryCommand) runHere(ctx context.Context, cmd *cobra.Command, args []str
 		return err
 	}
 	rounds, why := runner.Prepare(trial, &t.Options)
-	if err := t.checkVirtualTime(cmd.Flags(), why); err != nil {
+	if err := t.CheckVirtualTime(cmd.Flags(), why); err != nil {
 		return err
 	}
 	if question != nil {
@@ -190,7 +192,7 @@ func (t *tryCommand) runHere(ctx context.Context, cmd *cobra.Command, args []str
 		return err
 	}
 	begun := time.Now()
-	t.noteFallback(why)
+	t.NoteFallback(why)
 	t.announce(cmd, why)
 	status := t.showProgress(cmd, rounds)
 	rep, err := t.runTrial(ctx, cmd, debugging, status)
@@ -206,8 +208,8 @@ func (t *tryCommand) runHere(ctx context.Context, cmd *cobra.Command, args []str
 	return t.print(cmd, rep, time.Since(begun))
 }
 
-// checkVirtualTime refuses whatever needs virtual time if the test runs in real time. why is nil if the user asked for real time.
-func (t *tryCommand) checkVirtualTime(f *pflag.FlagSet, why error) error {
+// CheckVirtualTime refuses whatever needs virtual time if the test runs in real time. why is nil if the user asked for real time.
+func (t *TryCommand) CheckVirtualTime(f *pflag.FlagSet, why error) error {
 	if !t.RealTime {
 		return nil
 	}
@@ -221,32 +223,32 @@ func (t *tryCommand) checkVirtualTime(f *pflag.FlagSet, why error) error {
 			return input.Errorf("--%s needs virtual time: %v", name, why)
 		}
 	}
-	if t.trial.ComposeFiles != nil {
+	if t.Trial.ComposeFiles != nil {
 		return input.Errorf("host names from a Compose file work only in virtual time: %v", why)
-	} else if err := t.trial.CheckRealTime(); err != nil {
+	} else if err := t.Trial.CheckRealTime(); err != nil {
 		return input.Errorf("%w. Virtual time is off: %v", err, why)
 	}
 	return nil
 }
 
 // noteUnusedRounds says if --rounds is not the number of rounds that the trial has.
-func (t *tryCommand) noteUnusedRounds(rounds int) {
+func (t *TryCommand) noteUnusedRounds(rounds int) {
 	if t.rounds > 0 && t.rounds != rounds && !t.test.replayed {
-		t.trial.Notes = append(t.trial.Notes, fmt.Sprintf("--rounds %d has no effect, because it applies only to random faults", t.rounds))
+		t.Trial.Notes = append(t.Trial.Notes, fmt.Sprintf("--rounds %d has no effect, because it applies only to random faults", t.rounds))
 	}
 }
 
-// noteFallback makes a pass incomplete if its faults run in real time, and the user has not asked for that.
-func (t *tryCommand) noteFallback(why error) {
-	if why != nil && t.trial.Rounds > 0 {
-		t.dropped = append(t.dropped, verdict.Shortfall{Code: "no-virtual-time", Subject: "virtual time",
+// NoteFallback makes a pass incomplete if its faults run in real time, and the user has not asked for that.
+func (t *TryCommand) NoteFallback(why error) {
+	if why != nil && t.Trial.Rounds > 0 {
+		t.Dropped = append(t.Dropped, verdict.Shortfall{Code: "no-virtual-time", Subject: "virtual time",
 			Text: fmt.Sprintf("virtual time is unavailable on this computer (%v), and real time finds fewer bugs; pass --real-time to accept that", why)})
 	}
 }
 
 // announce says what will be tried. why is the reason for real time, if the user has not asked for that.
-func (t *tryCommand) announce(cmd *cobra.Command, why error) {
-	out, trial := cmd.OutOrStdout(), t.trial
+func (t *TryCommand) announce(cmd *cobra.Command, why error) {
+	out, trial := cmd.OutOrStdout(), t.Trial
 	if t.json || t.List {
 		out = cmd.ErrOrStderr()
 	}
@@ -265,8 +267,8 @@ func (t *tryCommand) announce(cmd *cobra.Command, why error) {
 }
 
 // showProgress begins to report the progress of the trial. The caller ends that.
-func (t *tryCommand) showProgress(cmd *cobra.Command, rounds int) *cli.Progress {
-	status := cli.StartStatus(cmd.ErrOrStderr(), rounds, map[bool]string{true: "scenarios", false: "rounds"}[len(t.trial.Situations) > 0])
+func (t *TryCommand) showProgress(cmd *cobra.Command, rounds int) *cli.Progress {
+	status := cli.StartStatus(cmd.ErrOrStderr(), rounds, map[bool]string{true: "scenarios", false: "rounds"}[len(t.Trial.Situations) > 0])
 	t.Expect = status.Expect
 	t.Progress = func(rounds int, doing string) {
 		status.Set(rounds, "")
@@ -276,12 +278,12 @@ func (t *tryCommand) showProgress(cmd *cobra.Command, rounds int) *cli.Progress 
 }
 
 // checkSearch checks --for and --corpus. The replay of a test keeps the flags of that test, and ignores these two.
-func (t *tryCommand) checkSearch() error {
+func (t *TryCommand) checkSearch() error {
 	switch {
 	case t.test.replayed:
 	case t.For < 0:
 		return input.Errorf("--for must be above 0, as in --for 10m")
-	case t.For > 0 && len(t.trial.Situations) == 0:
+	case t.For > 0 && len(t.Trial.Situations) == 0:
 		return input.Errorf("--for continues the search after the fault scenarios, so it needs virtual time, and cannot be combined with --rounds or explicit faults")
 	case t.Corpus != "" && t.For == 0:
 		return input.Errorf("--corpus saves the runs of a longer search, so it needs --for, as in --for 10m")
@@ -294,7 +296,7 @@ func (t *tryCommand) checkSearch() error {
 }
 
 // read sets the trial and its options from the command line.
-func (t *tryCommand) read(ctx context.Context, cmd *cobra.Command, args []string) error {
+func (t *TryCommand) read(ctx context.Context, cmd *cobra.Command, args []string) error {
 	err := t.joinTest(os.Getenv(replayVariable))
 	if err != nil {
 		return err
@@ -303,15 +305,15 @@ func (t *tryCommand) read(ctx context.Context, cmd *cobra.Command, args []string
 	if err != nil {
 		return err
 	}
-	t.trial, err = cli.UnlessInterrupted(ctx, func() (*spec.Spec, error) { return t.spec(cmd, args) })
+	t.Trial, err = cli.UnlessInterrupted(ctx, func() (*spec.Spec, error) { return t.spec(cmd, args) })
 	if err != nil {
 		return err
 	}
-	return cmp.Or(t.options(cmd, args), readMistakes(t.trial, t.trialName(cmd, args), &t.Options))
+	return cmp.Or(t.options(cmd, args), readMistakes(t.Trial, t.trialName(cmd, args), &t.Options))
 }
 
 // findTopics completes --in and --out for a command without them.
-func (t *tryCommand) findTopics(ctx context.Context, cmd *cobra.Command, args []string) error {
+func (t *TryCommand) findTopics(ctx context.Context, cmd *cobra.Command, args []string) error {
 	needsOut := t.Calls+t.Lines == "" && !slices.Equal(t.Promises, []string{spec.Name(spec.SameResult)})
 	if t.LoadCommand != "" || cmd.ArgsLenAtDash() != 0 || len(args) == 0 || len(t.In) > 0 && (t.Out != "" || !needsOut) {
 		return nil
@@ -365,8 +367,8 @@ func statusOfReport(rep *report.Report) error {
 }
 
 // print writes the file first, because the terminal may be gone.
-func (t *tryCommand) print(cmd *cobra.Command, rep *report.Report, took time.Duration) error {
-	for _, s := range t.dropped {
+func (t *TryCommand) print(cmd *cobra.Command, rep *report.Report, took time.Duration) error {
+	for _, s := range t.Dropped {
 		rep.LeaveOut(s)
 	}
 	rep.End(took)
@@ -393,7 +395,7 @@ func (t *tryCommand) print(cmd *cobra.Command, rep *report.Report, took time.Dur
 }
 
 // describe returns the trial of the command or of the file, with the changes of the flags that describe it.
-func (t *tryCommand) describe(cmd *cobra.Command, args []string) (trial *spec.Spec, err error) {
+func (t *TryCommand) describe(cmd *cobra.Command, args []string) (trial *spec.Spec, err error) {
 	dash, given := cmd.ArgsLenAtDash(), t.trialFlags.given(cmd.Flags())
 	isCommand := len(args) > 1 || len(args) == 1 && (t.file != "" || given != "" && !mayBeTrialFile(args[0]))
 	switch {
@@ -422,7 +424,7 @@ func mayBeTrialFile(name string) bool {
 }
 
 // spec returns the complete trial.
-func (t *tryCommand) spec(cmd *cobra.Command, args []string) (trial *spec.Spec, err error) {
+func (t *TryCommand) spec(cmd *cobra.Command, args []string) (trial *spec.Spec, err error) {
 	trial, err = t.describe(cmd, args)
 	if err != nil {
 		return nil, err
@@ -442,7 +444,7 @@ func (t *tryCommand) spec(cmd *cobra.Command, args []string) (trial *spec.Spec, 
 	if err := chooseEngine(trial, t.engine, t.RealTime); err != nil {
 		return nil, err
 	}
-	t.hideOutputs(trial)
+	t.HideOutputs(trial)
 	return trial, trial.Complete()
 }
 
@@ -457,7 +459,7 @@ func chooseEngine(trial *spec.Spec, flag string, realTime bool) error {
 	return nil
 }
 
-func (t *tryCommand) options(cmd *cobra.Command, args []string) (err error) {
+func (t *TryCommand) options(cmd *cobra.Command, args []string) (err error) {
 	if t.FirstSeed, err = plan.ParseSeed(t.seed); err != nil {
 		return input.Errorf("--seed: %v", err)
 	}
@@ -480,7 +482,7 @@ func (t *tryCommand) options(cmd *cobra.Command, args []string) (err error) {
 }
 
 // replayLine returns the flags that describe the trial, with the topics that short runs have found, and the arguments.
-func (t *tryCommand) replayLine(cmd *cobra.Command, args []string) report.Line {
+func (t *TryCommand) replayLine(cmd *cobra.Command, args []string) report.Line {
 	line := report.Line{Command: cli.Command("simrun try"), Args: args}
 	if cmd.ArgsLenAtDash() >= 0 {
 		line.Args = append([]string{"--"}, args...)

@@ -30,7 +30,7 @@ var hiddenInWhy = []string{"real-time", "keep-output"}
 
 // WhyTry returns the command why try.
 func WhyTry() *cobra.Command {
-	t, futures := &tryCommand{}, 0
+	t, futures := &TryCommand{}, 0
 	cmd := &cobra.Command{
 		Use:   "try [flags] {-- COMMAND... | FILE}",
 		Short: "Find when a failure of simrun try became inevitable",
@@ -46,7 +46,7 @@ Take the replay: command from the report, and replace "try" with "why" or
 	}
 	cmd.Flags().SortFlags = false
 	cmd.Flags().IntVar(&futures, "futures", serviceFutures, "number of alternative continuations to run from each point in time")
-	t.command().Flags().VisitAll(func(f *pflag.Flag) {
+	t.Command().Flags().VisitAll(func(f *pflag.Flag) {
 		if !slices.Contains(notForWhy, f.Name) {
 			f.Hidden = f.Hidden || slices.Contains(hiddenInWhy, f.Name)
 			cmd.Flags().AddFlag(f)
@@ -71,11 +71,11 @@ func WithWhyTry(args []string) []string {
 	return args
 }
 
-func (t *tryCommand) why(cmd *cobra.Command, args []string, futures int) error {
+func (t *TryCommand) why(cmd *cobra.Command, args []string, futures int) error {
 	if err := why.CheckFutures(futures); err != nil {
 		return input.Wrong(err)
 	}
-	err := t.settleRepeats(cmd)
+	err := t.SettleRepeats(cmd)
 	if err != nil {
 		return err
 	}
@@ -90,14 +90,14 @@ func (t *tryCommand) why(cmd *cobra.Command, args []string, futures int) error {
 	} else if err := t.read(ctx, cmd, args); err != nil {
 		return err
 	}
-	_, _ = runner.Prepare(t.trial, &t.Options) // it has virtual time
+	_, _ = runner.Prepare(t.Trial, &t.Options) // it has virtual time
 	status := cli.StartStatus(cmd.ErrOrStderr(), 0, "futures")
 	t.Progress = func(_ int, doing string) { status.Does(doing) }
 	search := why.Options{Futures: futures, Each: parallel.Each, Progress: func(runs int) { status.Set(runs, "") }, Stop: func() bool { return ctx.Err() != nil }}
 	if t.Jobs == 1 {
 		search.Each = nil
 	}
-	cause, err := runner.Why(ctx, t.trial, t.Options, search)
+	cause, err := runner.Why(ctx, t.Trial, t.Options, search)
 	status.End()
 	out := cli.NewScreen(cmd.OutOrStdout())
 	switch {

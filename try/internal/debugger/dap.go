@@ -11,7 +11,7 @@ import (
 
 // dap reads the Debug Adapter Protocol.
 type dap struct {
-	*link
+	*Link
 	stopped map[int]bool // by thread, or allThreads
 	// A thread may stop again before the response to the request that has resumed it. So that request counts at once, and resumed
 	// has the threads that stay stopped if it fails.
@@ -33,7 +33,8 @@ type dapMessage struct {
 	}
 }
 
-func newDAP(l *link, _ bool) protocol { return &dap{link: l, stopped: map[int]bool{}} }
+// NewDAP reads the Debug Adapter Protocol, which debugpy speaks.
+func NewDAP(l *Link, _ bool) Protocol { return &dap{Link: l, stopped: map[int]bool{}} }
 
 var contentLength = regexp.MustCompile(`(?im)^Content-Length: *(\d{1,9})\r$`)
 
@@ -63,10 +64,10 @@ func (d *dap) request(message []byte) {
 	if m.Type != "request" {
 		return
 	}
-	d.pending[m.Seq] = true
+	d.Pending[m.Seq] = true
 	switch {
 	case m.Command == "configurationDone":
-		d.ready = true
+		d.Ready = true
 	case m.Command == "disconnect":
 		d.detached = true
 		clear(d.stopped)
@@ -80,7 +81,7 @@ func (d *dap) request(message []byte) {
 func (d *dap) response(message []byte) []byte {
 	switch m := parseDAP(message); {
 	case m.Type == "response":
-		delete(d.pending, m.Request)
+		delete(d.Pending, m.Request)
 		if m.Request == d.resumption && !m.Success {
 			maps.Copy(d.stopped, d.resumed)
 		}
@@ -89,12 +90,12 @@ func (d *dap) response(message []byte) []byte {
 	case m.Event == "stopped":
 		d.stopped[m.Body.ThreadID] = true
 	case m.Event == "terminated" || m.Event == "exited":
-		d.ending = true
+		d.Ending = true
 	}
 	return message
 }
 
-func (d *dap) suspended() bool { return len(d.stopped) > 0 }
+func (d *dap) Suspended() bool { return len(d.stopped) > 0 }
 
 // farewell resumes the threads, which debugpy would keep for the next debugger.
 func (d *dap) farewell() []byte {

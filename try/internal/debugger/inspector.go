@@ -13,7 +13,7 @@ import (
 // inspector reads HTTP, and after an upgrade the frames of a WebSocket with the Chrome DevTools Protocol. It leaves link.pending
 // empty: a promise that an expression waits for cannot settle while its thread is paused.
 type inspector struct {
-	*link
+	*Link
 	late               bool // the program runs, so it does not pause at its first line
 	answered, upgraded bool
 	hasBreakpoint      bool
@@ -34,8 +34,9 @@ type call struct {
 	}
 }
 
-func newInspector(l *link, suspended bool) protocol {
-	return &inspector{link: l, late: !suspended, paused: map[string]bool{}}
+// NewInspector reads the protocol of Node. suspended says that Node waits before its first line.
+func NewInspector(l *Link, suspended bool) Protocol {
+	return &inspector{Link: l, late: !suspended, paused: map[string]bool{}}
 }
 
 func (n *inspector) measure(b []byte, ofClient bool) (int, error) {
@@ -109,13 +110,13 @@ func (n *inspector) request(message []byte) {
 	switch c := callIn(message); {
 	case strings.HasPrefix(c.Method, "Debugger.setBreakpoint") && c.Method != "Debugger.setBreakpointsActive":
 		n.hasBreakpoint = true
-	case c.Method == runIfWaiting && !n.ready:
-		n.ready = true
+	case c.Method == runIfWaiting && !n.Ready:
+		n.Ready = true
 		if n.late && !n.hasBreakpoint { // node inspect asks for them afterwards, as at the first line of a program
 			n.own = append(n.own, ownRequest("Debugger.pause"))
 		}
 	case n.late && (c.Method == "Debugger.resume" || c.Method == "Debugger.pause"):
-		n.ready = true
+		n.Ready = true
 	case c.Method == "Debugger.disable":
 		delete(n.paused, "")
 	case c.Method == "NodeWorker.sendMessageToWorker" && c.ofWorker().Method == runIfWaiting:
@@ -136,7 +137,7 @@ func (n *inspector) response(message []byte) []byte {
 	case c.ID == ownCall:
 		return nil
 	case c.Method == "NodeRuntime.waitingForDisconnect", c.Method == "Runtime.executionContextDestroyed" && c.Params.ExecutionContextID == mainContext:
-		n.ending, n.closed = true, true // Node does not exit while a debugger is attached
+		n.Ending, n.Closed = true, true // Node does not exit while a debugger is attached
 	case c.Method == "NodeWorker.attachedToWorker" && c.Params.WaitingForDebugger:
 		n.paused[c.Params.SessionID] = true
 	case c.Method == "NodeWorker.detachedFromWorker":
@@ -158,7 +159,7 @@ func (n *inspector) event(session, method string) {
 	}
 }
 
-func (n *inspector) suspended() bool { return len(n.paused) > 0 }
+func (n *inspector) Suspended() bool { return len(n.paused) > 0 }
 
 // farewell is nil, because Node continues when the connection ends.
 func (n *inspector) farewell() []byte { return nil }

@@ -34,7 +34,7 @@ const ownSuspend, ownAllThreads = 0x7fff_fff0, 0x7fff_fff1
 
 // jdwp follows the suspend counts of a JVM's threads. The count of a thread is the sum of all and its own entry.
 type jdwp struct {
-	*link
+	*Link
 	late                bool // the JVM runs, and has no event for its start
 	greeted, wasGreeted bool
 	all                 int
@@ -42,11 +42,12 @@ type jdwp struct {
 	wantsStep           bool
 }
 
-// steps is the entry of link.pending for a thread that steps while others are suspended.
+// steps is the entry of Link.Pending for a thread that steps while others are suspended.
 const steps = -1
 
-func newJDWP(l *link, suspended bool) protocol {
-	return &jdwp{link: l, late: !suspended, threads: map[uint64]int{}}
+// NewJDWP reads the protocol of a JVM. suspended says that the JVM waits before its first line.
+func NewJDWP(l *Link, suspended bool) Protocol {
+	return &jdwp{Link: l, late: !suspended, threads: map[uint64]int{}}
 }
 
 func packet(id uint32, command uint16, data ...byte) []byte {
@@ -74,7 +75,7 @@ func (j *jdwp) request(message []byte) {
 		return
 	}
 	command, data := be.Uint16(message[9:]), message[packetHeader:]
-	j.pending[int(be.Uint32(message[4:]))] = true
+	j.Pending[int(be.Uint32(message[4:]))] = true
 	switch {
 	case command == vmDispose:
 		j.detached = true
@@ -90,7 +91,7 @@ func (j *jdwp) request(message []byte) {
 		j.wantsStep = true
 	}
 	if j.wantsStep && (command == vmResume || command == threadResume) {
-		j.wantsStep, j.pending[steps] = false, true
+		j.wantsStep, j.Pending[steps] = false, true
 	}
 }
 
@@ -124,7 +125,7 @@ func (j *jdwp) response(message []byte) []byte {
 		j.event(start)
 		return packet(ownAllThreads, compositeEvent, start...)
 	default:
-		delete(j.pending, int(id))
+		delete(j.Pending, int(id))
 	}
 	return message
 }
@@ -137,11 +138,11 @@ func (j *jdwp) event(data []byte) {
 	}
 	switch kind := data[kindAt]; {
 	case kind == eventVMStart:
-		j.ready = true
+		j.Ready = true
 	case kind == eventVMDeath:
-		j.ending = true
+		j.Ending = true
 	case data[0] != 0 && kind != eventThreadStart && kind != eventThreadDeath && kind != eventClassPrepare:
-		clear(j.pending) // a step has ended, or an evaluation has hit a breakpoint
+		clear(j.Pending) // a step has ended, or an evaluation has hit a breakpoint
 	}
 	if data[0] == suspendsAll {
 		j.all++
@@ -150,7 +151,7 @@ func (j *jdwp) event(data []byte) {
 	}
 }
 
-func (j *jdwp) suspended() bool {
+func (j *jdwp) Suspended() bool {
 	for _, own := range j.threads {
 		if own > 0 {
 			return true

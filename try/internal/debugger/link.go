@@ -9,16 +9,16 @@ import (
 	"trial/sim/linux/supervisor"
 )
 
-// protocol reads the messages of one connection.
-type protocol interface {
+// Protocol reads the messages of one connection.
+type Protocol interface {
 	// measure returns the length of the first message in some bytes, or 0 if that is not known yet.
 	measure(b []byte, ofClient bool) (int, error)
 	// request gets each message of the debugger before the agent does.
 	request(message []byte)
 	// response gets each message of the agent, and returns what the debugger gets in its place.
 	response(message []byte) []byte
-	// suspended reports whether a thread waits for the debugger.
-	suspended() bool
+	// Suspended reports whether a thread waits for the debugger.
+	Suspended() bool
 	// farewell returns what the agent must be told if the debugger disappears, or nil.
 	farewell() []byte
 }
@@ -39,40 +39,40 @@ func headerLength(b []byte) (int, error) {
 	return 0, nil
 }
 
-// link is a connection between a debugger and an agent.
-type link struct {
+// Link is a connection between a debugger and an agent.
+type Link struct {
 	outlet
-	client   net.Conn
-	protocol protocol        // nil until an agent can be reached
+	Client   net.Conn
+	Protocol Protocol        // nil until an agent can be reached
 	agent    supervisor.Peer // nil before the first message, so that a probe of the port does not count
-	in       []byte          // from the client
+	In       []byte          // from the client
 	own      [][]byte        // messages of Trial that the agent gets first
 	gone     bool            // the client has closed its end
 
 	// The protocol sets the following fields.
-	ready    bool // the debugger has set its breakpoints, or holds the program itself
+	Ready    bool // the debugger has set its breakpoints, or holds the program itself
 	detached bool
-	ending   bool         // the process ends, so the debugger does not leave by its own will
-	pending  map[int]bool // requests that the debugger waits for, and that may need time
+	Ending   bool         // the process ends, so the debugger does not leave by its own will
+	Pending  map[int]bool // requests that the debugger waits for, and that may need time
 }
 
-// next returns the next message for the agent, or nil.
-func (l *link) next() ([]byte, error) {
+// Next returns the next message for the agent, or nil.
+func (l *Link) Next() ([]byte, error) {
 	if len(l.own) > 0 {
 		message := l.own[0]
 		l.own = l.own[1:]
 		return message, nil
 	}
-	message, err := l.cut(&l.in, true)
+	message, err := l.cut(&l.In, true)
 	if message != nil {
-		l.protocol.request(message)
+		l.Protocol.request(message)
 	}
 	return message, err
 }
 
 // cut removes the first message from a buffer. It returns nil if that is not complete.
-func (l *link) cut(buffer *[]byte, ofClient bool) ([]byte, error) {
-	n, err := l.protocol.measure(*buffer, ofClient)
+func (l *Link) cut(buffer *[]byte, ofClient bool) ([]byte, error) {
+	n, err := l.Protocol.measure(*buffer, ofClient)
 	if err != nil || n < 0 || n > longestMessage {
 		return nil, errProtocol
 	} else if n == 0 || n > len(*buffer) {
@@ -83,16 +83,16 @@ func (l *link) cut(buffer *[]byte, ofClient bool) ([]byte, error) {
 	return message, nil
 }
 
-// passOn gives the client what the agent has written. It reports whether there was a message.
-func (l *link) passOn() (passed bool) {
+// PassOn gives the client what the agent has written. It reports whether there was a message.
+func (l *Link) PassOn() (passed bool) {
 	for len(l.out) > 0 {
 		message, err := l.cut(&l.out, false)
 		if message == nil {
-			l.closed = l.closed || err != nil
+			l.Closed = l.Closed || err != nil
 			break
 		}
 		passed = true
-		_, _ = l.client.Write(l.protocol.response(message)) // the reader notices a failure
+		_, _ = l.Client.Write(l.Protocol.response(message)) // the reader notices a failure
 	}
 	return passed
 }
@@ -100,7 +100,7 @@ func (l *link) passOn() (passed bool) {
 // outlet keeps what an agent writes to a connection. It implements supervisor.Conn.
 type outlet struct {
 	out    []byte
-	closed bool
+	Closed bool
 }
 
 // Write implements supervisor.Conn.
@@ -113,10 +113,10 @@ func (o *outlet) Unsent() int { return 0 }
 func (o *outlet) SetReading(bool) {}
 
 // CloseWrite implements supervisor.Conn.
-func (o *outlet) CloseWrite() { o.closed = true }
+func (o *outlet) CloseWrite() { o.Closed = true }
 
 // Close implements supervisor.Conn.
-func (o *outlet) Close(bool) { o.closed = true }
+func (o *outlet) Close(bool) { o.Closed = true }
 
 // talk is a connection on which Trial itself is the debugger.
 type talk struct {

@@ -30,7 +30,7 @@ func CheckPort(port int) error {
 
 // arrival is what a goroutine has got from the port: a connection, its bytes, or its end.
 type arrival struct {
-	link  *link
+	link  *Link
 	isNew bool
 	data  []byte
 	ended bool
@@ -50,7 +50,7 @@ func serve(ctx context.Context, port net.Listener, arrivals chan<- arrival) {
 		if err != nil {
 			return
 		}
-		l := &link{client: client, pending: map[int]bool{}}
+		l := &Link{Client: client, Pending: map[int]bool{}}
 		post(arrival{link: l, isNew: true})
 		go func() {
 			defer context.AfterFunc(ctx, func() { _ = client.Close() })()

@@ -31,7 +31,7 @@ type runtime struct {
 	// prefixes add the agent to the variables of a start. With suspend the program waits for the debugger before its first line.
 	prefixes func(s start) []supervisor.Prefix
 	// read returns the reader of a new connection.
-	read func(l *link, suspended bool) protocol
+	read func(l *Link, suspended bool) Protocol
 	// release lets a suspended program begin without the user's debugger.
 	release func(dial func() *talk)
 }
@@ -56,7 +56,7 @@ var runtimes = []*runtime{{
 		option := "-agentlib:jdwp=transport=dt_socket,server=y,quiet=y,address=" + agentHost.String() + ":0,suspend=" + choose(s.suspend, "y", "n")
 		return []supervisor.Prefix{{Variable: "JAVA_TOOL_OPTIONS", Value: option, Separator: " "}}
 	},
-	read: newJDWP, release: releaseJVM,
+	read: NewJDWP, release: releaseJVM,
 }, {
 	programs: regexp.MustCompile(`^node(js)?(-?\d+)?$`), protocol: "Node's inspector", port: 9229, attach: "your IDE, or: node inspect ADDRESS", hasPaths: true,
 	own:     regexp.MustCompile(`--inspect\b`),
@@ -65,7 +65,7 @@ var runtimes = []*runtime{{
 		option := choose(s.suspend, "--inspect-brk=", "--inspect=") + agentHost.String() + ":0 --inspect-publish-uid=http"
 		return []supervisor.Prefix{{Variable: "NODE_OPTIONS", Value: option, Separator: " "}}
 	},
-	read: newInspector, release: releaseNode,
+	read: NewInspector, release: releaseNode,
 }, {
 	programs: regexp.MustCompile(`^(python|pypy)[\d.]*[a-z]?$`), protocol: "debugpy", port: 5678, attach: "VS Code, or another DAP client", hasPaths: true,
 	own: regexp.MustCompile(`\x00debugpy\x00`),
@@ -80,7 +80,7 @@ var runtimes = []*runtime{{
 			{Variable: "PYDEVD_DISABLE_FILE_VALIDATION", Value: "1"},
 		}
 	},
-	read: newDAP, release: releasePython,
+	read: NewDAP, release: releasePython,
 }}
 
 func choose(condition bool, yes, no string) string {

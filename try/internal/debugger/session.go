@@ -46,7 +46,7 @@ type Session struct {
 	close     context.CancelFunc
 	arrivals  chan arrival
 	port      net.Listener // nil before the first wait
-	links     []*link
+	links     []*Link
 
 	machine  linux.Alone
 	folder   string       // of a program in an image
@@ -69,7 +69,7 @@ type process struct {
 	supervisor.Socket
 	suspended bool      // before its first line
 	asked     time.Time // when the user was asked to attach
-	ready     bool      // see link.ready
+	ready     bool      // see Link.Ready
 }
 
 // NewSession returns the session of a run. The end of ctx ends its waits. The caller ends with Close.
@@ -161,7 +161,7 @@ func (s *Session) take(a arrival) {
 	if a.isNew {
 		s.links = append(s.links, a.link)
 	}
-	a.link.in, a.link.gone = append(a.link.in, a.data...), a.ended
+	a.link.In, a.link.gone = append(a.link.In, a.data...), a.ended
 }
 
 func (s *Session) say(format string, args ...any) { s.Say(fmt.Sprintf(format, args...)) }
@@ -175,15 +175,15 @@ func (s *Session) open() bool {
 
 // stands reports whether the world must wait for the debugger.
 func (s *Session) stands() bool {
-	holds := func(l *link) bool { return l.agent != nil && !l.closed && l.protocol.suspended() }
+	holds := func(l *Link) bool { return l.agent != nil && !l.Closed && l.Protocol.Suspended() }
 	return !s.left && s.open() && (!s.process.ready || slices.ContainsFunc(s.links, holds))
 }
 
 // passOn gives the debuggers what the agent has written. It reports whether there was anything.
 func (s *Session) passOn() (passed bool) {
 	for _, l := range s.links {
-		passed = l.passOn() || passed
-		if l.ready && !l.closed && s.process != nil && !s.process.ready {
+		passed = l.PassOn() || passed
+		if l.Ready && !l.Closed && s.process != nil && !s.process.ready {
 			s.process.ready, s.process.suspended, s.attached = true, false, true
 			s.say("a debugger attached to %s", s.target.Machine)
 		}
@@ -235,11 +235,11 @@ func (s *Session) runAlone(stands func() bool) {
 
 // tidy removes the connections and the process that have ended, and releases the processes that wait in vain.
 func (s *Session) tidy() {
-	if slices.ContainsFunc(s.links, func(l *link) bool { return l.detached }) {
+	if slices.ContainsFunc(s.links, func(l *Link) bool { return l.detached }) {
 		s.leave("the debugger detached")
 	}
 	for _, l := range slices.Clone(s.links) {
-		if l.closed || l.gone && l.protocol == nil {
+		if l.Closed || l.gone && l.Protocol == nil {
 			s.drop(l)
 		}
 	}
@@ -271,13 +271,13 @@ func (s *Session) dial(p *process) *talk {
 }
 
 // drop closes both ends of a connection.
-func (s *Session) drop(l *link) {
-	s.links = slices.DeleteFunc(s.links, func(other *link) bool { return other == l })
-	_ = l.client.Close()
+func (s *Session) drop(l *Link) {
+	s.links = slices.DeleteFunc(s.links, func(other *Link) bool { return other == l })
+	_ = l.Client.Close()
 	if l.agent == nil {
 		return
 	}
-	if farewell := l.protocol.farewell(); farewell != nil && !l.closed {
+	if farewell := l.Protocol.farewell(); farewell != nil && !l.Closed {
 		l.agent.Data(farewell)
 		s.runAlone(s.stands)
 	}
@@ -339,10 +339,10 @@ func (s *Session) deliver() {
 		return
 	}
 	for _, l := range s.links {
-		if l.protocol == nil {
-			l.protocol = s.target.runtime.read(l, s.process.suspended)
+		if l.Protocol == nil {
+			l.Protocol = s.target.runtime.read(l, s.process.suspended)
 		}
-		message, err := l.next()
+		message, err := l.Next()
 		if message != nil && l.agent == nil {
 			l.agent = s.process.Accept(l)
 		}
@@ -353,7 +353,7 @@ func (s *Session) deliver() {
 			s.say("a client on the debug port does not speak the protocol of %s, so its connection is closed", s.target.runtime.protocol)
 			fallthrough
 		case message != nil || l.gone:
-			if l.ready && !l.ending {
+			if l.Ready && !l.Ending {
 				s.leave("the debugger detached")
 			}
 			s.drop(l)
@@ -367,7 +367,7 @@ func (s *Session) deliver() {
 
 // lends reports whether the world runs although a thread is suspended. An expression that sleeps or asks a database needs that.
 func (s *Session) lends() bool {
-	waits := s.stands() && slices.ContainsFunc(s.links, func(l *link) bool { return len(l.pending) > 0 })
+	waits := s.stands() && slices.ContainsFunc(s.links, func(l *Link) bool { return len(l.Pending) > 0 })
 	if s.loan == 0 {
 		if waits {
 			s.loan = s.machine.Now()
@@ -381,7 +381,7 @@ func (s *Session) lends() bool {
 	case waits:
 		s.say("a debugger request is still pending after %v of virtual time; the run is paused again, at %s", longestLoan, s.now())
 		for _, l := range s.links {
-			clear(l.pending)
+			clear(l.Pending)
 		}
 	case lent >= time.Millisecond:
 		s.say("a debugger request had to wait, so the run advanced to %s", s.now())

@@ -14,18 +14,18 @@ const (
 	shortestInBase64 = 4
 )
 
-// match has the ids of an effect; see flow.ids and isList.
-type match struct {
-	ids    []string
-	listed bool
+// Match has the ids of an effect; see Flow.ids and isList.
+type Match struct {
+	IDs    []string
+	Listed bool
 }
 
-// match finds the ids of an effect. A call may have them in an encoded form. Base64 counts only in a call without other ids,
+// Match finds the ids of an effect. A call may have them in an encoded form. Base64 counts only in a call without other ids,
 // because a cursor or a token may name a record that the call is not for.
-func (f *flow) match(x promise.Record) match {
+func (f *Flow) Match(x promise.Record) Match {
 	if f.Calls == nil || x.Topic != "" {
 		ids := f.plainIDs(x)
-		return match{ids, isList(x, ids)}
+		return Match{ids, isList(x, ids)}
 	}
 	if f.As.ID == nil {
 		x.Value = f.withoutProtobuf(x.Value)
@@ -38,13 +38,13 @@ func (f *flow) match(x promise.Record) match {
 		find = func(part promise.Record) []string { return f.selected(part.Value) }
 	}
 	m, text := f.withoutEscapes(text, find)
-	if f.known[m.ids[0]] {
+	if f.known[m.IDs[0]] {
 		return m
 	}
 	x.Value = formAsJSON(x)
 	field := selector.ID(x)
 	if ids := f.selected(field); field != "" && f.known[ids[0]] {
-		return match{ids, true}
+		return Match{ids, true}
 	} else if f.As.ID != nil && text.Value == "" {
 		text.Value = field
 	}
@@ -56,35 +56,35 @@ func (f *flow) match(x promise.Record) match {
 
 // withoutEscapes returns the ids of the layer that has most, and the last layer. Each layer counts, because dir\rec-1 only seems to
 // have an escape.
-func (f *flow) withoutEscapes(x promise.Record, find func(promise.Record) []string) (match, promise.Record) {
+func (f *Flow) withoutEscapes(x promise.Record, find func(promise.Record) []string) (Match, promise.Record) {
 	plain := find(x)
-	best := match{plain, isList(x, plain)}
+	best := Match{plain, isList(x, plain)}
 	for range mostLayers {
 		changed := decode(&x, unescaped)
 		if !changed {
 			break
 		}
-		if ids := find(x); f.known[ids[0]] && len(ids) >= len(best.ids) {
-			best = match{ids, isList(x, ids)}
+		if ids := find(x); f.known[ids[0]] && len(ids) >= len(best.IDs) {
+			best = Match{ids, isList(x, ids)}
 		}
 	}
-	if i := slices.Index(best.ids, plain[0]); i > 0 { // an escaped link to another record does not make the call one for that record
-		best.ids[0], best.ids[i] = best.ids[i], best.ids[0]
+	if i := slices.Index(best.IDs, plain[0]); i > 0 { // an escaped link to another record does not make the call one for that record
+		best.IDs[0], best.IDs[i] = best.IDs[i], best.IDs[0]
 	}
 	return best, x
 }
 
 // inBase64 returns the ids in the first layer of Base64 that has some, or nil.
-func (f *flow) inBase64(x promise.Record) *match {
+func (f *Flow) inBase64(x promise.Record) *Match {
 	for range mostLayers {
-		var m match
+		var m Match
 		changed := decode(&x, withoutBase64)
 		if !changed {
 			break
 		}
 		m, x = f.withoutEscapes(x, f.idsAnywhere)
-		m.ids = slices.DeleteFunc(m.ids, func(id string) bool { return !f.known[id] || len(id) < shortestInBase64 })
-		if len(m.ids) > 0 {
+		m.IDs = slices.DeleteFunc(m.IDs, func(id string) bool { return !f.known[id] || len(id) < shortestInBase64 })
+		if len(m.IDs) > 0 {
 			return &m
 		}
 	}

@@ -23,8 +23,8 @@ func (t *Tracker) AwaitCommits() {
 
 // isFinished reports whether a record lacks no output. One that a service has passed on may be the copy of any missing record.
 func (t *Tracker) isFinished(topic string, partition int, offset int64) bool {
-	return !slices.ContainsFunc(t.flows, func(f *flow) bool {
+	return !slices.ContainsFunc(t.Flows, func(f *Flow) bool {
 		isRecord := func(x promise.Record) bool { return x.Partition == partition && x.Offset == offset }
-		return len(f.missing) > 0 && (f.From != topic || slices.ContainsFunc(t.unfinished(f), isRecord))
+		return len(f.Missing) > 0 && (f.From != topic || slices.ContainsFunc(t.unfinished(f), isRecord))
 	})
 }

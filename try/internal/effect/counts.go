@@ -25,8 +25,8 @@ type counting struct {
 	// awaited has the ids of the records that lack one of their usual outputs while the run waits for it. givenUp has those of earlier waits.
 	awaited, givenUp map[string]bool
 	// sides follow the same records to the side topics: those that no guarantee names, but that each record reaches without faults.
-	sides []*flow
-	of    *flow // the guarantee's flow, if this one is for a side topic
+	sides []*Flow
+	of    *Flow // the guarantee's flow, if this one is for a side topic
 
 	version, comparedVersion int // grows with each change of the log
 }
@@ -37,12 +37,12 @@ type Reference map[string]promise.Reference
 // References is promise.References for all guarantees.
 type References func(reversed bool) Reference
 
-func (t *Tracker) referenceKey(f *flow) string {
-	return fmt.Sprint(slices.Index(t.flows, cmp.Or(f.of, f)), " ", f.Topic)
+func (t *Tracker) referenceKey(f *Flow) string {
+	return fmt.Sprint(slices.Index(t.Flows, cmp.Or(f.of, f)), " ", f.Topic)
 }
 
 // withSides returns the flows, each followed by those of its side topics.
-func withSides(flows []*flow) (list []*flow) {
+func withSides(flows []*Flow) (list []*Flow) {
 	for _, f := range flows {
 		list = append(append(list, f), f.sides...)
 	}
@@ -50,7 +50,7 @@ func withSides(flows []*flow) (list []*flow) {
 }
 
 // counted returns the flows whose outputs are counted.
-func (t *Tracker) counted() []*flow { return withSides(xslices.Filter(t.flows, (*flow).needsEffects)) }
+func (t *Tracker) counted() []*Flow { return withSides(xslices.Filter(t.Flows, (*Flow).needsEffects)) }
 
 // FollowSides begins to read the other topics that the services write. It leaves out those that a service reads, because their
 // records are on their way to an output.
@@ -70,7 +70,7 @@ func (t *Tracker) FollowSides() {
 		if slices.Contains(taken, topic) || t.w.Spec.IsOfFramework(topic) || service.IsChangelog(topic) {
 			continue
 		}
-		for _, f := range xslices.Filter(t.flows, (*flow).needsEffects) {
+		for _, f := range xslices.Filter(t.Flows, (*Flow).needsEffects) {
 			side := newFlow(t.w.Spec, &spec.Promise{Place: f.Place, Kind: promise.AtLeastOnce, From: f.From, By: f.By, Topic: topic, Unless: f.Unless})
 			side.of, f.sides = f, append(f.sides, side)
 			t.reader.Add(topic)
@@ -79,18 +79,18 @@ func (t *Tracker) FollowSides() {
 }
 
 // records returns those that must have all their outputs. A side topic needs none for a record that was, say, dead-lettered.
-func (t *Tracker) records(f *flow) promise.Records {
+func (t *Tracker) records(f *Flow) promise.Records {
 	main, usual := cmp.Or(f.of, f), func(string) bool { return true }
 	if f.of != nil {
 		usual = f.of.tookUsualWay()
 	}
 	return xslices.Filter(main.covered(t.traffic).By(f.by.ID), func(x promise.Record) bool {
-		return !main.exempt[x.ID()] && !main.excused[x.ID()] && !t.HasExpired(x) && usual(x.ID())
+		return !main.Exempt[x.ID()] && !main.excused[x.ID()] && !t.HasExpired(x) && usual(x.ID())
 	})
 }
 
 // tookUsualWay returns a test for whether all outputs of a record went to the same destination as the flow's first output.
-func (f *flow) tookUsualWay() func(id string) bool {
+func (f *Flow) tookUsualWay() func(id string) bool {
 	usual := map[string]bool{}
 	for _, x := range f.log.Effects {
 		was, seen := usual[x.ID]
@@ -100,7 +100,7 @@ func (f *flow) tookUsualWay() func(id string) bool {
 }
 
 // hasFewer reports whether a record has fewer outputs than one of the first records. It may just be of another kind.
-func (t *Tracker) hasFewer(f *flow) bool {
+func (t *Tracker) hasFewer(f *Flow) bool {
 	if f.of == nil && f.fanout.Most <= 1 {
 		return false
 	}
@@ -108,18 +108,18 @@ func (t *Tracker) hasFewer(f *flow) bool {
 	return f.fanout.Fewer(records, f.log.Effects) || f.of != nil && slices.ContainsFunc(records, f.lacksAll)
 }
 
-func (f *flow) lacksAll(x promise.Record) bool { return !f.has[x.ID()] }
+func (f *Flow) lacksAll(x promise.Record) bool { return !f.has[x.ID()] }
 
 // hasSeveral reports whether any record has more than one effect.
-func (f *flow) hasSeveral() bool { return len(f.log.Effects) > len(f.has) }
+func (f *Flow) hasSeveral() bool { return len(f.log.Effects) > len(f.has) }
 
 // LearnOutputs looks at the outputs of the records so far, which no fault may have disturbed.
 func (t *Tracker) LearnOutputs() {
 	const leastSample = 4 // records that must all reach a side topic
 	t.readOutputs()
 	t.learned = true
-	for _, f := range t.flows {
-		f.sides = xslices.Filter(f.sides, func(side *flow) bool {
+	for _, f := range t.Flows {
+		f.sides = xslices.Filter(f.sides, func(side *Flow) bool {
 			records := t.records(side)
 			return len(records) >= leastSample && !slices.ContainsFunc(records, side.lacksAll)
 		})
@@ -131,19 +131,19 @@ func (t *Tracker) LearnOutputs() {
 
 // Fanouts returns what LearnOutputs has found for each guarantee.
 func (t *Tracker) Fanouts() []promise.Fanout {
-	return xslices.Map(t.flows, func(f *flow) promise.Fanout { return f.fanout })
+	return xslices.Map(t.Flows, func(f *Flow) promise.Fanout { return f.fanout })
 }
 
 // AdoptFanouts replaces LearnOutputs in a run that has no undisturbed records.
 func (t *Tracker) AdoptFanouts(list []promise.Fanout) {
 	for i, fanout := range list {
-		t.flows[i].fanout = fanout
+		t.Flows[i].fanout = fanout
 	}
 }
 
 func (t *Tracker) readOutputs() {
 	t.Update()
-	if slices.ContainsFunc(t.flows, func(f *flow) bool { return f.Rows != nil && f.hasSeveral() }) && t.query() == nil {
+	if slices.ContainsFunc(t.Flows, func(f *Flow) bool { return f.Rows != nil && f.hasSeveral() }) && t.query() == nil {
 		t.Update() // the last query may have come between two rows of a record
 	}
 }
@@ -159,14 +159,14 @@ func (t *Tracker) Reference() Reference {
 }
 
 // observeOutputs is observeFlow for the records that must have all their outputs.
-func (t *Tracker) observeOutputs(f *flow) *checker.Flow {
+func (t *Tracker) observeOutputs(f *Flow) *checker.Flow {
 	flow := t.observeFlow(f)
 	flow.Base.Records, flow.Base.Unguarded = t.records(f), f.of != nil
 	return flow
 }
 
 // compare compares the outputs of a flow with the references, and returns the ids of the records that newly lack one.
-func (t *Tracker) compare(f *flow) (lacking []string) {
+func (t *Tracker) compare(f *Flow) (lacking []string) {
 	f.compared, f.comparedVersion = promise.Compared{}, f.version
 	if f.of == nil && f.fanout.Most <= 1 && !f.hasSeveral() && !slices.ContainsFunc(f.sides, t.hasFewer) {
 		return nil
@@ -204,13 +204,13 @@ func (t *Tracker) AwaitOutputs(references References) (v ruling.Ruling) {
 	if t.w.Round() > 0 && slices.ContainsFunc(t.counted(), t.hasFewer) {
 		t.w.Await(onTheirWay, func() bool { t.Update(); return !slices.ContainsFunc(t.counted(), t.hasFewer) })
 	}
-	if !t.w.Over() && xslices.Count(t.counted(), func(f *flow) bool { return len(t.compare(f)) > 0 }) > 0 {
+	if !t.w.Over() && xslices.Count(t.counted(), func(f *Flow) bool { return len(t.compare(f)) > 0 }) > 0 {
 		v = t.Settle(true)
 		if !v.Failed() && !t.w.Over() {
 			v.Add(t.awaitLacking())
 		}
 	}
-	for _, f := range xslices.Filter(t.counted(), func(f *flow) bool { return f.of == nil && f.compared.HasFindings() }) {
+	for _, f := range xslices.Filter(t.counted(), func(f *Flow) bool { return f.of == nil && f.compared.HasFindings() }) {
 		v.Notes = append(v.Notes, t.observeOutputs(f).Compare().Notes(cmp.Or(t.whyNoReference(), "a run with the same input and no faults failed"))...)
 	}
 	return v
@@ -228,12 +228,12 @@ func (t *Tracker) awaitLacking() (v ruling.Ruling) {
 	}
 	t.w.Await(world.SettleLimit+t.w.Witness.Pace.Slack(), func() bool {
 		t.Update()
-		return v.Failed() || !slices.ContainsFunc(t.counted(), func(f *flow) bool { return f.of != nil && len(f.awaited) > 0 })
+		return v.Failed() || !slices.ContainsFunc(t.counted(), func(f *Flow) bool { return f.of != nil && len(f.awaited) > 0 })
 	})
 	for _, f := range t.counted() {
 		for id := range f.awaited { // unordered: the results are sets
 			f.givenUp[id] = true
-			delete(f.missing, id)
+			delete(f.Missing, id)
 		}
 		clear(f.awaited)
 		t.compare(f) // a process may have ended meanwhile
@@ -242,15 +242,15 @@ func (t *Tracker) awaitLacking() (v ruling.Ruling) {
 }
 
 // updateAwaited keeps the records that lack an output among the missing ones. It reports whether one has got all.
-func (t *Tracker) updateAwaited(f *flow) (progress bool) {
+func (t *Tracker) updateAwaited(f *Flow) (progress bool) {
 	if len(f.awaited) > 0 && f.version != f.comparedVersion {
 		t.compare(f)
 	}
 	for id := range f.awaited { // unordered: the result is the same
-		if f.missing[id] = true; !f.compared.Lacks(id) && f.has[id] {
+		if f.Missing[id] = true; !f.compared.Lacks(id) && f.has[id] {
 			progress = true
 			delete(f.awaited, id)
-			delete(f.missing, id)
+			delete(f.Missing, id)
 		}
 	}
 	return progress
@@ -264,9 +264,9 @@ func (t *Tracker) Warnings() []exits.Warning {
 	if t.w.Round() > 0 && len(t.traffic.Odd) == 0 && !t.traffic.HasVaried() {
 		disturbed = t.w.Began(1)
 	}
-	for _, f := range t.flows {
+	for _, f := range t.Flows {
 		list = append(list, t.observeFlow(f).Compare().Warnings(f.howToSelect(), xslices.Map(t.straysOf(f), sighting.stray), disturbed)...)
-		for _, side := range xslices.Filter(f.sides, func(side *flow) bool { return side.compared.HasFindings() }) {
+		for _, side := range xslices.Filter(f.sides, func(side *Flow) bool { return side.compared.HasFindings() }) {
 			if v, _ := t.observeSide(side, true).Judge(); v.Failure != nil {
 				list = append(list, t.sideLoss(side, v.Failure))
 			}
@@ -276,7 +276,7 @@ func (t *Tracker) Warnings() []exits.Warning {
 }
 
 // howToSelect is the advice for an output that some records lack.
-func (f *flow) howToSelect() string {
+func (f *Flow) howToSelect() string {
 	if f.Topic == "" {
 		return "If it is optional, narrow the guarantee to the other outputs, or accept this warning. To require it, give it a guarantee of its own."
 	}
@@ -285,7 +285,7 @@ func (f *flow) howToSelect() string {
 }
 
 // observeSide is observeFlow for a side topic. Unless withLosses is set, it omits the records that lack an output there.
-func (t *Tracker) observeSide(f *flow, withLosses bool) *checker.Flow {
+func (t *Tracker) observeSide(f *Flow, withLosses bool) *checker.Flow {
 	flow := t.observeFlow(f)
 	flow.Base.Records = xslices.Filter(t.records(f), func(x promise.Record) bool {
 		if f.compared.Lacks(x.ID()) {
@@ -297,7 +297,7 @@ func (t *Tracker) observeSide(f *flow, withLosses bool) *checker.Flow {
 	return flow
 }
 
-func (t *Tracker) sideLoss(f *flow, lost *ruling.Failure) exits.Warning {
+func (t *Tracker) sideLoss(f *Flow, lost *ruling.Failure) exits.Warning {
 	headline := strings.TrimPrefix(lost.Headline, spec.Name(f.Kind)+": ") // the user has stated no such guarantee
 	_, details := promise.Lines(t.w.Spec.Hide(lost.Details()))
 	advice := fmt.Sprintf("No guarantee names %s, but every record reaches it without faults. Add at-least-once for it to make this a failure.", f.Topic)

@@ -28,7 +28,7 @@ func comparesInstances(p *spec.Promise) bool {
 // divergences compares the rows that the instances printed in the last query.
 func (t *Tracker) divergences() (all []divergence) {
 	for _, p := range xslices.Filter(t.w.Spec.Promises, comparesInstances) {
-		f, byID, acked := t.flows[slices.IndexFunc(t.flows, func(f *flow) bool { return f.Promise == p })], t.copiesOf(p), map[string]bool{}
+		f, byID, acked := t.Flows[slices.IndexFunc(t.Flows, func(f *Flow) bool { return f.Promise == p })], t.copiesOf(p), map[string]bool{}
 		for _, x := range t.traffic.Acked[p.From] {
 			acked[f.by.ID(x)] = true
 		}
@@ -51,7 +51,7 @@ func (t *Tracker) divergences() (all []divergence) {
 }
 
 // suspendComparison leaves out the ids that a fault of "unless" may have affected.
-func (t *Tracker) suspendComparison(f *flow, byID map[string]copies) {
+func (t *Tracker) suspendComparison(f *Flow, byID map[string]copies) {
 	until := t.Observe().SuspendedUntil(f.Promise)
 	for _, x := range t.traffic.Tried[f.From] {
 		if x.At < until {

@@ -35,7 +35,7 @@ type endpointCall struct {
 const longestCall = 5 * time.Minute
 
 // callsFor returns the calls of a promise that have the id of a record.
-func (e *endpoint) callsFor(f *flow, id string) (list []promise.Call) {
+func (e *endpoint) callsFor(f *Flow, id string) (list []promise.Call) {
 	for _, c := range e.calls {
 		if strings.HasPrefix(c.path, *f.Calls) && slices.Contains(f.ids(c.content), id) {
 			list = append(list, c.Call)
@@ -66,7 +66,7 @@ func (e *endpoint) handle(from string, q *http.Request, body []byte, reply func(
 	t := e.t
 	t.w.At(t.w.Now()+t.w.Spec.Takes, func() {
 		response, executes := e.decide(q, body)
-		key, content := q.Header.Get("Idempotency-Key"), recordOf(t.w.Now(), q, body)
+		key, content := q.Header.Get("Idempotency-Key"), RecordOf(t.w.Now(), q, body)
 		effect := executes && (key == "" || !e.keys[q.URL.Path+" "+key])
 		call := promise.Call{At: t.w.Now(), Machine: from, Status: response.Status, Key: key, Effect: effect}
 		if q.Method != http.MethodGet && q.Method != http.MethodHead { // a service may look something up any number of times

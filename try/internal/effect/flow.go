@@ -17,8 +17,8 @@ import (
 	"trial/try/internal/world"
 )
 
-// flow follows the records of a promise to their effects.
-type flow struct {
+// Flow follows the records of a promise to their effects.
+type Flow struct {
 	*spec.Promise
 	selection
 	counting
@@ -27,20 +27,20 @@ type flow struct {
 	by        spec.Selector
 	plain     func(value string, isID func(string) bool) []string
 	known     map[string]bool // the ids of all records that were sent
-	missing   map[string]bool // the ids of acknowledged records without an effect
+	Missing   map[string]bool // the ids of acknowledged records without an effect
 	has       map[string]bool
-	exempt    map[string]bool          // the ids of records that have met a fault of Unless, or an accepted mistake
+	Exempt    map[string]bool          // the ids of records that have met a fault of Unless, or an accepted mistake
 	adopted   []string                 // the new topics whose records the promise covers
 	undecided map[string][]string      // by new topic: the ids of its records, which are exempt until one has an effect
 	excused   map[string]bool          // the ids of records that a share group has archived because of faults
-	lastRow   map[string]time.Duration // when a command last printed a row with the id
+	LastRow   map[string]time.Duration // when a command last printed a row with the id
 	places    map[string]string        // the ids of acknowledged records, by Record.Place
 	letters   map[string]bool          // the places for which brokers have written dead letters
 	tried     int                      // records in known
 	acked     int
 	seen      []sighting // not matched yet
 	unmatched []sighting // that have the id of no record
-	printed   int        // what the lines that are effects cost, in bytes
+	Printed   int        // what the lines that are effects cost, in bytes
 	log       promise.Log
 	first     []promise.Effect // see noteFirst
 	hasFirst  map[string]bool
@@ -60,27 +60,27 @@ type sighting struct {
 }
 
 // newFlows returns the flow of a guarantee, or one flow per instance if it has "each: true".
-func newFlows(s *spec.Spec, p *spec.Promise) []*flow {
+func newFlows(s *spec.Spec, p *spec.Promise) []*Flow {
 	if !p.EachInstance {
-		return []*flow{newFlow(s, p)}
+		return []*Flow{newFlow(s, p)}
 	}
-	return xslices.Map(s.Service(p.On).Machines(), func(name string) *flow {
+	return xslices.Map(s.Service(p.On).Machines(), func(name string) *Flow {
 		f := newFlow(s, p)
 		f.instance, f.log.Name, f.uncompared = name, p.Target()+" of "+name, map[string]bool{}
 		return f
 	})
 }
 
-func newFlow(s *spec.Spec, p *spec.Promise) *flow {
-	return &flow{Promise: p, counting: counting{awaited: map[string]bool{}, givenUp: map[string]bool{}}, by: s.IDOf(p), plain: s.PlainStrings, known: map[string]bool{}, missing: map[string]bool{}, has: map[string]bool{}, hasFirst: map[string]bool{},
-		places: map[string]string{}, letters: map[string]bool{}, exempt: map[string]bool{}, excused: map[string]bool{}, undecided: map[string][]string{}, lastRow: map[string]time.Duration{}, log: promise.Log{Name: p.Target()}}
+func newFlow(s *spec.Spec, p *spec.Promise) *Flow {
+	return &Flow{Promise: p, counting: counting{awaited: map[string]bool{}, givenUp: map[string]bool{}}, by: s.IDOf(p), plain: s.PlainStrings, known: map[string]bool{}, Missing: map[string]bool{}, has: map[string]bool{}, hasFirst: map[string]bool{},
+		places: map[string]string{}, letters: map[string]bool{}, Exempt: map[string]bool{}, excused: map[string]bool{}, undecided: map[string][]string{}, LastRow: map[string]time.Duration{}, log: promise.Log{Name: p.Target()}}
 
 }
 
-// read gets the records of the topics of all promises.
-func (t *Tracker) read(x promise.Record) {
+// Read gets the records of the topics of all promises.
+func (t *Tracker) Read(x promise.Record) {
 	t.keepRecord(x)
-	for _, f := range withSides(t.flows) {
+	for _, f := range withSides(t.Flows) {
 		if x.Topic == f.Topic || x.Topic == f.DeadLetter && f.Kind != promise.InOrderByKey {
 			f.seen = append(f.seen, sighting{Record: x, inTopic: true})
 		}
@@ -88,7 +88,8 @@ func (t *Tracker) read(x promise.Record) {
 	}
 }
 
-func (t *Tracker) printed(m *linux.Machine, l linux.Line) {
+// Printed gets each line that a program prints.
+func (t *Tracker) Printed(m *linux.Machine, l linux.Line) {
 	if t.OnLine != nil {
 		t.OnLine(l)
 	}
@@ -96,7 +97,7 @@ func (t *Tracker) printed(m *linux.Machine, l linux.Line) {
 	if ofLoad {
 		return
 	}
-	for _, f := range t.flows {
+	for _, f := range t.Flows {
 		if f.Lines == nil || f.On != "" && f.On != m.Service.Name {
 			continue
 		}
@@ -108,16 +109,16 @@ func (t *Tracker) printed(m *linux.Machine, l linux.Line) {
 	}
 }
 
-// A promise keeps at most mostLineBytes of lines. lineCost is what it needs for a line beside its text.
-const mostLineBytes, lineCost = 64 << 20, 128
+// A promise keeps at most mostLineBytes of lines. LineCost is what it needs for a line beside its text.
+const mostLineBytes, LineCost = 64 << 20, 128
 
 // longestContent is how much of a line tells it from the other lines of its record.
 const longestContent = 256
 
-func (t *Tracker) keepLine(f *flow, l linux.Line, text string) {
+func (t *Tracker) keepLine(f *Flow, l linux.Line, text string) {
 	content := strings.Clone(l.Text[:min(len(l.Text), longestContent)])
-	f.printed += len(text) + lineCost
-	if f.printed <= mostLineBytes {
+	f.Printed += len(text) + LineCost
+	if f.Printed <= mostLineBytes {
 		f.seen = append(f.seen, sighting{Record: ledger.Text(l.At, "", text, nil), machine: l.Machine, content: content})
 	} else if !t.w.Over() {
 		t.w.Abort(fmt.Errorf("the lines that match %q exceed the limit of %d MiB (at %s). %s may be printing in an endless loop; "+
@@ -135,8 +136,8 @@ func targetOf(q *http.Request) string {
 	return target
 }
 
-// recordOf returns a call with its target as the key, and its uncompressed body as the value.
-func recordOf(at time.Duration, q *http.Request, body []byte) promise.Record {
+// RecordOf returns a call with its target as the key, and its uncompressed body as the value.
+func RecordOf(at time.Duration, q *http.Request, body []byte) promise.Record {
 	headers := map[string]string{}
 	for name, values := range q.Header {
 		headers[name], headers[strings.ToLower(name)] = values[0], values[0]
@@ -148,17 +149,17 @@ func (t *Tracker) called(c endpointCall) {
 	if t.w.Spec.Promised(spec.ResultKinds...) {
 		t.Outputs.Calls = append(t.Outputs.Calls, c.content)
 	}
-	for _, f := range t.flows {
+	for _, f := range t.Flows {
 		if f.Calls != nil && strings.HasPrefix(c.path, *f.Calls) {
 			f.seen = append(f.seen, sighting{Record: c.content, content: c.Content, machine: c.Machine, took: t.w.Spec.Takes})
 		}
 	}
 }
 
-// setRows replaces the effects by the rows that a command has printed.
-func (f *flow) setRows(at time.Duration, rows []string) {
+// SetRows replaces the effects by the rows that a command has printed.
+func (f *Flow) SetRows(at time.Duration, rows []string) {
 	for _, x := range f.log.Effects {
-		f.lastRow[x.ID] = x.At
+		f.LastRow[x.ID] = x.At
 	}
 	f.log.Effects = slices.DeleteFunc(f.log.Effects, func(x promise.Effect) bool { return !x.InTopic() })
 	f.unmatched = slices.DeleteFunc(f.unmatched, func(x sighting) bool { return !x.inTopic })
@@ -174,8 +175,8 @@ func (f *flow) setRows(at time.Duration, rows []string) {
 	f.acked, f.noted, f.version = 0, 0, f.version+1
 }
 
-// update matches what is new. It reports whether a missing record has got its effect.
-func (f *flow) update(t *load.Traffic) (progress bool) {
+// Update matches what is new. It reports whether a missing record has got its effect.
+func (f *Flow) Update(t *load.Traffic) (progress bool) {
 	for _, x := range t.Tried[f.From][f.tried:] {
 		f.known[f.by.ID(x)] = true
 		f.followDeletions(x)
@@ -183,8 +184,8 @@ func (f *flow) update(t *load.Traffic) (progress bool) {
 	f.tried = len(t.Tried[f.From])
 	var early []sighting
 	for _, x := range f.seen {
-		found := f.match(x.Record)
-		ids := found.ids
+		found := f.Match(x.Record)
+		ids := found.IDs
 		if f.From == spec.Requests && !f.known[ids[0]] && t.AwaitsIDs() && (f.Rows == nil || x.inTopic) {
 			early = append(early, x)
 			continue
@@ -200,11 +201,11 @@ func (f *flow) update(t *load.Traffic) (progress bool) {
 			if x.inTopic {
 				part = promise.EffectOf(id, x.Record)
 			}
-			part.Mention, part.End = i > 0 && !found.listed && f.As.ID == nil, x.end
+			part.Mention, part.End = i > 0 && !found.Listed && f.As.ID == nil, x.end
 			parts = append(parts, part)
-			progress = progress || f.missing[id] && !f.awaited[id] || f.known[id] && !f.has[id] && f.Rows == nil
+			progress = progress || f.Missing[id] && !f.awaited[id] || f.known[id] && !f.has[id] && f.Rows == nil
 			f.has[id] = true
-			delete(f.missing, id)
+			delete(f.Missing, id)
 		}
 		f.log.Add(parts...)
 		f.version++
@@ -215,8 +216,8 @@ func (f *flow) update(t *load.Traffic) (progress bool) {
 			f.places[place] = id
 		}
 		f.suspendIfNew(t, x)
-		if f.lacksEffect(x, id) && !f.letters[place] && !f.excused[id] && !f.exempt[id] {
-			f.missing[id] = true
+		if f.lacksEffect(x, id) && !f.letters[place] && !f.excused[id] && !f.Exempt[id] {
+			f.Missing[id] = true
 		}
 	}
 	f.adoptNewTopics(t)
@@ -227,7 +228,7 @@ func (f *flow) update(t *load.Traffic) (progress bool) {
 // query runs the commands of all promises with rows, on each machine of their service. It returns the first error.
 func (t *Tracker) query() error {
 	results := map[string][]string{}
-	for _, f := range t.flows {
+	for _, f := range t.Flows {
 		if f.Rows == nil {
 			continue
 		}
@@ -239,12 +240,12 @@ func (t *Tracker) query() error {
 			}
 			results[key] = rows
 		}
-		f.setRows(t.w.Now(), results[key])
+		f.SetRows(t.w.Now(), results[key])
 	}
 	return nil
 }
 
-func (t *Tracker) rows(f *flow) (rows []string, err error) {
+func (t *Tracker) rows(f *Flow) (rows []string, err error) {
 	var each [][]string
 	for _, m := range t.w.Services[f.On].Machines() {
 		if f.instance != "" && f.instance != m.Name() {

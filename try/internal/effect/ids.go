@@ -14,10 +14,10 @@ import (
 // ids returns the ids of the records that have caused an effect. Without "as" the first one is that of the selector of the records,
 // the key or the value, if that is known. Those anywhere in the key and the value follow. If none is known, ids returns what the
 // effect has in their place.
-func (f *flow) ids(x promise.Record) []string { return f.match(x).ids }
+func (f *Flow) ids(x promise.Record) []string { return f.Match(x).IDs }
 
 // plainIDs is ids for an effect that is no call.
-func (f *flow) plainIDs(x promise.Record) []string {
+func (f *Flow) plainIDs(x promise.Record) []string {
 	if id, known := f.places[promise.LetterFor(x)]; known {
 		return []string{id}
 	}
@@ -29,7 +29,7 @@ func (f *flow) plainIDs(x promise.Record) []string {
 }
 
 // idsAnywhere is ids without "as", for a decoded effect.
-func (f *flow) idsAnywhere(x promise.Record) (ids []string) {
+func (f *Flow) idsAnywhere(x promise.Record) (ids []string) {
 	whole := []string{f.by.ID(x), x.Key, x.Value}
 	if i := slices.IndexFunc(whole, func(id string) bool { return f.known[id] }); i >= 0 {
 		ids = append(ids, whole[i])
@@ -42,7 +42,7 @@ func (f *flow) idsAnywhere(x promise.Record) (ids []string) {
 }
 
 // readable returns the value of an effect. Of plain Protobuf or Avro without a schema it returns the strings, if they have an id.
-func (f *flow) readable(x promise.Record) string {
+func (f *Flow) readable(x promise.Record) string {
 	if f.plain == nil || x.Topic == "" {
 		return x.Value
 	}
@@ -54,7 +54,7 @@ func (f *flow) readable(x promise.Record) string {
 }
 
 // selected returns the ids in what "as" has selected: the text itself, or those in the elements of a JSON array.
-func (f *flow) selected(text string) (ids []string) {
+func (f *Flow) selected(text string) (ids []string) {
 	elements, _ := promise.Elements(text)
 	for _, e := range elements {
 		if f.known[e] {
@@ -71,9 +71,9 @@ func (f *flow) selected(text string) (ids []string) {
 
 var letter = regexp.MustCompile(`\pL`)
 
-// words returns the runs of letters and digits that single separators join, as in invoice-rec-7. Each comes as the positions
+// Words returns the runs of letters and digits that single separators join, as in invoice-rec-7. Each comes as the positions
 // in the text around its parts, and is valid until the next one. A regular expression would be too slow for large records.
-func words(text string) iter.Seq[[]int] {
+func Words(text string) iter.Seq[[]int] {
 	return func(yield func([]int) bool) {
 		var edges []int
 		inPart := false
@@ -100,14 +100,14 @@ func words(text string) iter.Seq[[]int] {
 
 // mentions adds the known ids that texts have as words or as parts of words, such as rec-7 in invoice-rec-7. A number could
 // be an amount or an offset, so it does not count.
-func (f *flow) mentions(ids []string, texts ...string) []string {
+func (f *Flow) mentions(ids []string, texts ...string) []string {
 	const mostParts = 12 // of one id
 	added := map[string]bool{}
 	for _, id := range ids {
 		added[id] = true
 	}
 	text := strings.Join(texts, " ")
-	for edges := range words(text) {
+	for edges := range Words(text) {
 		for from := 0; from < len(edges)-1; from++ {
 			for to := min(from+mostParts, len(edges)-1); to > from; to-- { // the longest id that begins here
 				id := text[edges[from]+1 : edges[to]]

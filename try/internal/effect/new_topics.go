@@ -13,16 +13,16 @@ import (
 // A pattern may not match a new topic, a client notices one only after minutes, and a service may give it another output. So a
 // promise covers the records of such a topic once one of them has had its effect.
 
-func (f *flow) suspendIfNew(t *load.Traffic, x promise.Record) {
+func (f *Flow) suspendIfNew(t *load.Traffic, x promise.Record) {
 	if !slices.Contains(t.NewTopics[f.From], x.Topic) || slices.Contains(f.adopted, x.Topic) {
 		return
 	}
-	if id := f.by.ID(x); !f.exempt[id] {
-		f.exempt[id], f.undecided[x.Topic] = true, append(f.undecided[x.Topic], id)
+	if id := f.by.ID(x); !f.Exempt[id] {
+		f.Exempt[id], f.undecided[x.Topic] = true, append(f.undecided[x.Topic], id)
 	}
 }
 
-func (f *flow) adoptNewTopics(t *load.Traffic) {
+func (f *Flow) adoptNewTopics(t *load.Traffic) {
 	for _, topic := range t.NewTopics[f.From] {
 		ids := f.undecided[topic]
 		if !slices.ContainsFunc(ids, func(id string) bool { return f.has[id] }) {
@@ -30,9 +30,9 @@ func (f *flow) adoptNewTopics(t *load.Traffic) {
 		}
 		f.adopted, f.undecided[topic] = append(f.adopted, topic), nil
 		for _, id := range ids {
-			delete(f.exempt, id)
+			delete(f.Exempt, id)
 			if !f.has[id] {
-				f.missing[id] = true
+				f.Missing[id] = true
 			}
 		}
 	}
@@ -40,7 +40,7 @@ func (f *flow) adoptNewTopics(t *load.Traffic) {
 
 // ignoredTopics returns a warning if the services have committed the records of a new topic, and have passed none of them on.
 func (t *Tracker) ignoredTopics() []string {
-	for _, f := range t.flows {
+	for _, f := range t.Flows {
 		for _, topic := range t.traffic.NewTopics[f.From] {
 			gone := xslices.Filter(f.covered(t.traffic), func(x promise.Record) bool { return x.Topic == topic && !t.w.Witness.Uncommitted(x) })
 			isCopy := func(x promise.Record) bool {

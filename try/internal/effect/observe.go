@@ -38,13 +38,13 @@ func (t *Tracker) host(text string) sequence.Host {
 }
 
 // observeFlow returns the observations for the checkers of a flow.
-func (t *Tracker) observeFlow(f *flow) *checker.Flow {
+func (t *Tracker) observeFlow(f *Flow) *checker.Flow {
 	r := t.Observe()
 	t.exemptCopies(f)
 	t.exemptSuspended(r, f)
 	seen := r.Flow(f.Promise, f.instance, f.covered(t.traffic).By(f.by.ID), f.log.Effects)
 	b := &seen.Base
-	seen.Acked, seen.Refusal, seen.Known, seen.Exempt = len(t.traffic.Acked[f.From]), t.traffic.Refusal, f.known, f.exempt
+	seen.Acked, seen.Refusal, seen.Known, seen.Exempt = len(t.traffic.Acked[f.From]), t.traffic.Refusal, f.known, f.Exempt
 	b.IDs, b.Fanout, b.Compared = f.ids, f.fanout, f.compared
 	b.Aborted = xslices.Filter(t.traffic.Aborted(f.From).By(f.by.ID), func(x promise.Record) bool {
 		return xslices.Count(t.traffic.Tried[f.From], func(y promise.Record) bool { return f.by.ID(y) == x.ID() }) == 1
@@ -62,22 +62,22 @@ func (t *Tracker) observeFlow(f *flow) *checker.Flow {
 	}
 	if t.overdue > 0 {
 		b.Late = t.Outage.While()
-		b.Records = xslices.Filter(b.Records, func(x promise.Record) bool { return x.At <= t.overdue || !f.missing[x.ID()] })
+		b.Records = xslices.Filter(b.Records, func(x promise.Record) bool { return x.At <= t.overdue || !f.Missing[x.ID()] })
 	}
 	if f.Calls != nil {
 		b.Calls = func(id string) []promise.Call { return t.endpoint.callsFor(f, id) }
 	}
 	if f.Rows != nil {
-		b.Stores, b.LastSeen = t.w.Services[f.On].Names, f.lastRow
+		b.Stores, b.LastSeen = t.w.Services[f.On].Names, f.LastRow
 		seen.Agreeing, seen.OfCluster = t.agreeing(f), t.w.IsCluster(f.On)
 	}
 	return seen
 }
 
 // agreeing returns a function that lists the other instances that have a row for an id exactly once.
-func (t *Tracker) agreeing(f *flow) func(id string) []string {
+func (t *Tracker) agreeing(f *Flow) func(id string) []string {
 	return func(id string) (names []string) {
-		for _, o := range t.flows {
+		for _, o := range t.Flows {
 			if o != f && o.Promise == f.Promise && xslices.Count(o.log.Effects, func(x promise.Effect) bool { return x.ID == id }) == 1 {
 				names = append(names, o.instance)
 			}
@@ -88,8 +88,8 @@ func (t *Tracker) agreeing(f *flow) func(id string) []string {
 
 // eachFlow joins the rulings about the flows, up to the first one that ends the run. A failure for which Kafka is to blame counts only
 // if no flow has another one.
-func (t *Tracker) eachFlow(v ruling.Ruling, rule func(*flow) ruling.Ruling) ruling.Ruling {
-	for _, f := range t.flows {
+func (t *Tracker) eachFlow(v ruling.Ruling, rule func(*Flow) ruling.Ruling) ruling.Ruling {
+	for _, f := range t.Flows {
 		if v.Failed() && !isUnavoidable(v) || t.w.Over() {
 			break
 		}
@@ -112,19 +112,19 @@ func (t *Tracker) CheckWorks() (v ruling.Ruling) {
 	for _, c := range t.traffic.Commands() {
 		v.Add(checker.CommandWorks(t.Observe(), c))
 	}
-	return t.eachFlow(v, func(f *flow) ruling.Ruling { return t.observeFlow(f).Works() })
+	return t.eachFlow(v, func(f *Flow) ruling.Ruling { return t.observeFlow(f).Works() })
 }
 
 // Judge checks all promises about effects. A service may be in the middle of a repetition, so a promise about their order counts
 // as broken only when it still is so after all has come to rest. So does one after concurrent copies, because the effect of the later
 // copy decides whether they count.
 func (t *Tracker) Judge() (v ruling.Ruling) {
-	if slices.ContainsFunc(t.flows, func(f *flow) bool {
+	if slices.ContainsFunc(t.Flows, func(f *Flow) bool {
 		return (f.Kind == promise.InOrderByKey || len(t.traffic.Copies) > 0) && !t.observeFlow(f).Compare().Holds
 	}) {
 		v = t.Settle(true)
 	}
-	if t.w.Round() == 0 && !t.learned && slices.ContainsFunc(t.flows, func(f *flow) bool {
+	if t.w.Round() == 0 && !t.learned && slices.ContainsFunc(t.Flows, func(f *Flow) bool {
 		return f.Kind == promise.Once && (f.hasSeveral() || !t.observeFlow(f).Compare().Holds)
 	}) {
 		t.Watch(Silence) // a second effect may be another output, and then more may follow
@@ -140,12 +140,12 @@ func (t *Tracker) Judge() (v ruling.Ruling) {
 }
 
 // judge checks a flow, and ends the wait for its excused records.
-func (t *Tracker) judge(f *flow) ruling.Ruling {
+func (t *Tracker) judge(f *Flow) ruling.Ruling {
 	flow := t.observeFlow(f)
 	if t.w.Tolerates != nil {
 		for _, id := range flow.Tolerated(t.w.Tolerates) {
-			f.exempt[id] = true
-			delete(f.missing, id)
+			f.Exempt[id] = true
+			delete(f.Missing, id)
 		}
 	}
 	v, c := flow.Judge()
@@ -156,14 +156,14 @@ func (t *Tracker) judge(f *flow) ruling.Ruling {
 	excused, note := c.Excused()
 	for _, x := range excused {
 		f.excused[x.ID()] = true
-		delete(f.missing, x.ID())
+		delete(f.Missing, x.ID())
 	}
 	t.excused = cmp.Or(note, t.excused)
 	return v
 }
 
 // deadline returns until when a "within" guarantee allows the effects of a flow to come, or 0 for another guarantee.
-func (t *Tracker) deadline(f *flow) time.Duration {
+func (t *Tracker) deadline(f *Flow) time.Duration {
 	acked := t.traffic.Acked[f.From]
 	if f.Kind != promise.Within || len(acked) == 0 {
 		return 0
@@ -173,8 +173,8 @@ func (t *Tracker) deadline(f *flow) time.Duration {
 
 // Deadline returns the latest deadline of all guarantees, or 0. With onlyMissing, only those that lack an effect count.
 func (t *Tracker) Deadline(onlyMissing bool) (latest time.Duration) {
-	for _, f := range t.flows {
-		if !onlyMissing || len(f.missing) > 0 {
+	for _, f := range t.Flows {
+		if !onlyMissing || len(f.Missing) > 0 {
 			latest = max(latest, t.deadline(f))
 		}
 	}
@@ -182,8 +182,8 @@ func (t *Tracker) Deadline(onlyMissing bool) (latest time.Duration) {
 }
 
 // checkDeadline checks a promise of a time, if its deadline has passed.
-func (t *Tracker) checkDeadline(f *flow) ruling.Ruling {
-	if f.Kind != promise.Within || t.w.NoDeadline || len(f.missing) == 0 || t.w.Now() < t.deadline(f) || t.ofKafka != nil {
+func (t *Tracker) checkDeadline(f *Flow) ruling.Ruling {
+	if f.Kind != promise.Within || t.w.NoDeadline || len(f.Missing) == 0 || t.w.Now() < t.deadline(f) || t.ofKafka != nil {
 		return ruling.Ruling{}
 	}
 	if f.Rows != nil {

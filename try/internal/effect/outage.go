@@ -9,7 +9,7 @@ import (
 	"trial/try/internal/ruling"
 )
 
-func (f *flow) needsEffects() bool { return sequence.NeedsEffects(f.Kind) }
+func (f *Flow) needsEffects() bool { return sequence.NeedsEffects(f.Kind) }
 
 // rowsEvery is the time between two queries during an outage. Each costs the start of a program.
 const rowsEvery = 30 * time.Second
@@ -23,8 +23,8 @@ func (t *Tracker) Waiting() (all promise.Records) {
 		t.inOutage = querying{at: now, err: t.query()}
 	}
 	t.Update()
-	for _, f := range t.flows {
-		if len(f.missing) > 0 && f.needsEffects() && (f.Rows == nil || isJudged && t.inOutage.err == nil) {
+	for _, f := range t.Flows {
+		if len(f.Missing) > 0 && f.needsEffects() && (f.Rows == nil || isJudged && t.inOutage.err == nil) {
 			t.exemptSuspended(t.Observe(), f)
 			all = append(all, t.unfinished(f)...)
 		}
@@ -36,7 +36,7 @@ func (t *Tracker) Waiting() (all promise.Records) {
 func (t *Tracker) JudgeOverdue() ruling.Ruling {
 	t.overdue = t.w.Now() - t.Outage.Limit()
 	defer func() { t.overdue = 0 }()
-	return t.eachFlow(ruling.Ruling{}, func(f *flow) ruling.Ruling {
+	return t.eachFlow(ruling.Ruling{}, func(f *Flow) ruling.Ruling {
 		isOverdue := func(x promise.Record) bool { return x.At <= t.overdue }
 		if !f.needsEffects() || f.Rows != nil && t.inOutage.err != nil || !slices.ContainsFunc(t.unfinished(f), isOverdue) {
 			return ruling.Ruling{}

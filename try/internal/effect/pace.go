@@ -10,7 +10,7 @@ import (
 )
 
 // noteFirst keeps the first effect of each record before the faults. The log has only the rows of the latest query.
-func (f *flow) noteFirst() {
+func (f *Flow) noteFirst() {
 	for _, x := range f.log.Effects[f.noted:] {
 		if !f.hasFirst[x.ID] {
 			f.first, f.hasFirst[x.ID] = append(f.first, x), true
@@ -21,7 +21,7 @@ func (f *flow) noteFirst() {
 
 // LongestWait returns promise.EffectWait for the records since a time, before the faults.
 func (t *Tracker) LongestWait(since time.Duration) (longest time.Duration) {
-	for _, f := range t.flows {
+	for _, f := range t.Flows {
 		records := xslices.Filter(f.covered(t.traffic).By(f.by.ID), func(x promise.Record) bool { return x.At >= since })
 		longest = max(longest, promise.EffectWait(records, f.first))
 	}
@@ -32,7 +32,7 @@ func (t *Tracker) LongestWait(since time.Duration) (longest time.Duration) {
 // ended just after the load, which has taken a given time. Rows are read only after it, so commits stand for them.
 func (t *Tracker) MayBatch(load time.Duration) bool {
 	const promptly = 300 * time.Millisecond
-	if !slices.ContainsFunc(t.flows, func(f *flow) bool { return f.Rows != nil }) {
+	if !slices.ContainsFunc(t.Flows, func(f *Flow) bool { return f.Rows != nil }) {
 		return t.LongestWait(0) > promptly
 	}
 	commits, _ := t.w.Witness.CommitWait(t.traffic.Inputs())
@@ -42,11 +42,11 @@ func (t *Tracker) MayBatch(load time.Duration) bool {
 // assumedPace returns the pace that a wait allows before the faults, when the true one is not known. It is 0 if the services are
 // not just slow, and in real time, where the user would wait half an hour for a service that does not work.
 func (t *Tracker) assumedPace() (p promise.Pace) {
-	mayCome := func(f *flow) bool {
-		hasWrongIDs := len(f.unmatched) >= len(f.missing) && len(f.unmatched) == len(f.log.Effects)
-		return len(f.missing) > 0 && !hasWrongIDs && (f.needsEffects() || t.Measures || len(f.log.Effects) == 0)
+	mayCome := func(f *Flow) bool {
+		hasWrongIDs := len(f.unmatched) >= len(f.Missing) && len(f.unmatched) == len(f.log.Effects)
+		return len(f.Missing) > 0 && !hasWrongIDs && (f.needsEffects() || t.Measures || len(f.log.Effects) == 0)
 	}
-	if t.w.Round() > 0 || t.w.RealTime || t.w.Waiting.ShortFirstWait || !slices.ContainsFunc(t.flows, mayCome) {
+	if t.w.Round() > 0 || t.w.RealTime || t.w.Waiting.ShortFirstWait || !slices.ContainsFunc(t.Flows, mayCome) {
 		return p
 	}
 	return promise.Pace{Effects: max(promise.LongestPace, t.Outage.Allowed/2)}
@@ -54,8 +54,8 @@ func (t *Tracker) assumedPace() (p promise.Pace) {
 
 // mayComeLate reports whether the missing effects deserve sequence.LastWait.
 func (t *Tracker) mayComeLate() bool {
-	return !t.waitedInVain && slices.ContainsFunc(t.flows, func(f *flow) bool {
-		first := xslices.Find(f.covered(t.traffic), func(x *promise.Record) bool { return f.missing[f.by.ID(*x)] })
+	return !t.waitedInVain && slices.ContainsFunc(t.Flows, func(f *Flow) bool {
+		first := xslices.Find(f.covered(t.traffic), func(x *promise.Record) bool { return f.Missing[f.by.ID(*x)] })
 		return first != nil && f.needsEffects() && !t.w.HasKnownStall(*first)
 	})
 }

@@ -13,7 +13,7 @@ const mostNested = 16
 
 // withoutProtobuf returns the strings of a Protobuf message without a schema, and any other value as it is. A tag or a length may
 // look like a digit or a letter, so in the bytes rec-2 could read as rec-22.
-func (f *flow) withoutProtobuf(value string) string {
+func (f *Flow) withoutProtobuf(value string) string {
 	if f.known[value] {
 		return value
 	}
@@ -30,7 +30,7 @@ func (f *flow) withoutProtobuf(value string) string {
 
 // protobufStrings returns nil unless data is a message. Other data can be valid by chance, so a message must also have an id as a
 // whole field, or be binary and have a text.
-func (f *flow) protobufStrings(data string, depth int) (list []string) {
+func (f *Flow) protobufStrings(data string, depth int) (list []string) {
 	if depth == 0 || f.known[data] {
 		return nil
 	}

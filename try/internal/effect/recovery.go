@@ -104,11 +104,11 @@ func (t *Tracker) lapsesOfOutputs() (all []lapse) {
 		return nil
 	}
 	seen := t.Observe()
-	for _, f := range t.flows {
-		requires := func(o *flow) bool {
+	for _, f := range t.Flows {
+		requires := func(o *Flow) bool {
 			return o.From == f.From && o.needsEffects() && seen.SuspendedUntil(o.Promise) <= seen.Now
 		}
-		if slices.ContainsFunc(t.flows, requires) {
+		if slices.ContainsFunc(t.Flows, requires) {
 			continue
 		}
 		flow := t.observeFlow(f)

@@ -17,7 +17,7 @@ func (t *Tracker) CheckRest() (v ruling.Ruling) {
 	for _, kind := range checker.RestKinds {
 		if t.w.Spec.Promised(kind) {
 			v.Add(checker.Rest(t.Observe(), kind, t.w.Calmed()))
-		} else if !t.tolerates() {
+		} else if !t.Tolerates() {
 			v.Add(checker.Rest(t.Observe(), kind, max(t.w.Calmed(), t.progress, t.w.Began(t.w.Round()))))
 		}
 	}

@@ -36,16 +36,16 @@ func (t *Tracker) followRetention() {
 	if len(during) > 0 {
 		t.addExpired(t.w.Witness.Unfinished(t.traffic.EverySent(), during))
 	}
-	for _, f := range t.flows {
+	for _, f := range t.Flows {
 		for _, x := range e.records {
 			ids := f.ids(x)
 			if x.Topic == f.From {
 				ids = []string{f.by.ID(x)}
 			}
 			for _, id := range ids {
-				if f.missing[id] {
-					f.exempt[id] = true
-					delete(f.missing, id)
+				if f.Missing[id] {
+					f.Exempt[id] = true
+					delete(f.Missing, id)
 				}
 			}
 		}

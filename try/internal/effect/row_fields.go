@@ -64,7 +64,7 @@ type copies map[string][]string
 // copiesOf returns what the instances printed in the last query, by id. A row that is about several ids counts without its text.
 func (t *Tracker) copiesOf(p *spec.Promise) map[string]copies {
 	all := map[string]copies{}
-	for _, f := range xslices.Filter(t.flows, func(f *flow) bool { return f.Promise == p }) {
+	for _, f := range xslices.Filter(t.Flows, func(f *Flow) bool { return f.Promise == p }) {
 		about := map[string][]string{}
 		for _, x := range xslices.Filter(f.log.Effects, func(x promise.Effect) bool { return !x.Mention }) {
 			about[x.Content] = xslices.AppendNew(about[x.Content], x.ID)

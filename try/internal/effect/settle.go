@@ -50,7 +50,7 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 		}
 		settled := t.w.Witness.Settled(now)
 		wait := t.w.Wait(t.progress, max(t.progress, recovered))
-		wait.Hasty, wait.Assumed = wait.Hasty || t.tolerates() && diverged == 0, t.assumedPace()
+		wait.Hasty, wait.Assumed = wait.Hasty || t.Tolerates() && diverged == 0, t.assumedPace()
 		if missing > 0 {
 			wait.Active = max(wait.Active, t.CallsHangUntil, t.w.Programs.Unsettled())
 		}
@@ -123,19 +123,19 @@ func (t *Tracker) failRows(v *ruling.Ruling, err error, hasCluster bool) {
 // committedPast reports whether each missing record is below the offsets of all groups that read it. Only a program that still has
 // the record can then give it an effect.
 func (t *Tracker) committedPast() bool {
-	return !slices.ContainsFunc(t.flows, func(f *flow) bool { return slices.ContainsFunc(t.unfinished(f), t.w.Witness.Uncommitted) })
+	return !slices.ContainsFunc(t.Flows, func(f *Flow) bool { return slices.ContainsFunc(t.unfinished(f), t.w.Witness.Uncommitted) })
 }
 
 // unfinished returns the records of a flow that lack an effect.
-func (t *Tracker) unfinished(f *flow) promise.Records {
-	return xslices.Filter(f.covered(t.traffic), func(x promise.Record) bool { return f.missing[f.by.ID(x)] })
+func (t *Tracker) unfinished(f *Flow) promise.Records {
+	return xslices.Filter(f.covered(t.traffic), func(x promise.Record) bool { return f.Missing[f.by.ID(x)] })
 }
 
 // awaited says what settle waits for.
 func (t *Tracker) awaited(recovered bool) string {
 	var missing, targets []string
-	for _, f := range t.flows {
-		if n := len(f.missing); n > 0 && !slices.Contains(targets, f.Target()) {
+	for _, f := range t.Flows {
+		if n := len(f.Missing); n > 0 && !slices.Contains(targets, f.Target()) {
 			missing, targets = append(missing, phrase.Count(n, "effect")+" in "+f.Target()), append(targets, f.Target())
 		}
 	}
@@ -152,10 +152,10 @@ func (t *Tracker) awaited(recovered bool) string {
 	return "waiting for the consumer groups to stabilize"
 }
 
-// tolerates reports whether all missing effects are allowed.
-func (t *Tracker) tolerates() bool {
-	return !slices.ContainsFunc(t.flows, func(f *flow) bool {
-		return len(f.missing) > 0 && f.needsEffects()
+// Tolerates reports whether all missing effects are allowed.
+func (t *Tracker) Tolerates() bool {
+	return !slices.ContainsFunc(t.Flows, func(f *Flow) bool {
+		return len(f.Missing) > 0 && f.needsEffects()
 	})
 }
 
@@ -167,7 +167,7 @@ type querying struct {
 
 // due runs the commands if it is time for that, or if a decision needs their result. It reports whether they have run.
 func (q *querying) due(t *Tracker, now, lastMove time.Duration, needed bool) bool {
-	if !slices.ContainsFunc(t.flows, func(f *flow) bool { return f.Rows != nil }) {
+	if !slices.ContainsFunc(t.Flows, func(f *Flow) bool { return f.Rows != nil }) {
 		return false
 	}
 	if idle := now >= lastMove+time.Second && lastMove > q.at; now < q.at+q.every && !idle && (!needed || q.err != nil) {

@@ -17,10 +17,10 @@ import (
 // A stray is an effect that belongs to no record. It breaks no promise, because a service may write more than the results of
 // its records. But it may be a mistake, so the report counts it.
 
-// strays returns the number of strays of the run, and a sentence for each kind of effects that has some.
-func (t *Tracker) strays() (total int, notes []string) {
+// Strays returns the number of strays of the run, and a sentence for each kind of effects that has some.
+func (t *Tracker) Strays() (total int, notes []string) {
 	var counted []string
-	for _, f := range t.flows {
+	for _, f := range t.Flows {
 		if slices.Contains(counted, f.EffectsKey()) {
 			continue
 		}
@@ -40,7 +40,7 @@ func (t *Tracker) strays() (total int, notes []string) {
 	return total, notes
 }
 
-func (t *Tracker) straysOf(f *flow) []sighting {
+func (t *Tracker) straysOf(f *Flow) []sighting {
 	return xslices.Filter(f.unmatched, func(x sighting) bool { return !t.belongs(f, x.Record) && !t.echoesOdd(x) })
 }
 
@@ -54,9 +54,9 @@ func (x sighting) stray() promise.Effect {
 
 // belongs reports whether an effect that a promise could not match has a cause: a record of another promise, or of a load
 // that no promise follows to these effects.
-func (t *Tracker) belongs(to *flow, x promise.Record) bool {
+func (t *Tracker) belongs(to *Flow, x promise.Record) bool {
 	var followed []string
-	for _, f := range t.flows {
+	for _, f := range t.Flows {
 		if slices.ContainsFunc(f.ids(x), func(id string) bool { return f.known[id] }) {
 			return true
 		} else if f.EffectsKey() == to.EffectsKey() {

@@ -13,7 +13,7 @@ type deletions struct {
 }
 
 // followDeletions gets each record that is sent.
-func (f *flow) followDeletions(x promise.Record) {
+func (f *Flow) followDeletions(x promise.Record) {
 	if f.Rows == nil {
 		return
 	} else if f.live == nil {
@@ -26,13 +26,13 @@ func (f *flow) followDeletions(x promise.Record) {
 	}
 	for _, id := range f.live[x.Key] {
 		f.deleted[id] = true
-		delete(f.missing, id)
+		delete(f.Missing, id)
 	}
 	delete(f.live, x.Key)
 }
 
 // lacksEffect reports whether an acknowledged record still needs an effect.
-func (f *flow) lacksEffect(x promise.Record, id string) bool {
+func (f *Flow) lacksEffect(x promise.Record, id string) bool {
 	if f.Rows != nil || !x.IsTombstone() {
 		return !f.has[id] && !f.deleted[id]
 	}

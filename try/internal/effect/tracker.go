@@ -21,7 +21,7 @@ import (
 type Tracker struct {
 	w       *world.World
 	traffic *load.Traffic
-	flows   []*flow
+	Flows   []*Flow
 	Outputs outputs
 	Outage  rounds.Outage
 	// OnLine gets each line that a program prints.
@@ -48,24 +48,39 @@ type Tracker struct {
 	agreed map[*spec.Promise][]string // see LearnFields
 }
 
-// New adds the endpoint to a world. Follow comes next.
-func New(w *world.World) (*Tracker, error) {
+// New returns the tracker of a world. Serve and Follow come next.
+func New(w *world.World) *Tracker {
 	t := &Tracker{w: w, rowsDiffer: map[string]bool{}, agreed: map[*spec.Promise][]string{}}
 	t.endpoint = endpoint{t: t, keys: map[string]bool{}}
-	return t, w.Serve(spec.EndpointNode, spec.EndpointPort, t.endpoint.handle, t.endpoint.refuse)
+	return t
+}
+
+// Serve adds the endpoint to the world.
+func (t *Tracker) Serve() error {
+	return t.w.Serve(spec.EndpointNode, spec.EndpointPort, t.endpoint.handle, t.endpoint.refuse)
+}
+
+// Expect adds the flows for what the loads send. It reads nothing: outputs come through Read and Printed.
+func (t *Tracker) Expect(sent *load.Traffic) {
+	t.traffic, sent.OnIncomplete = sent, t.exempt
+	for _, p := range t.w.Spec.Promises {
+		if spec.HasEffects(p.Kind) {
+			t.Flows = append(t.Flows, newFlows(t.w.Spec, p)...)
+		}
+	}
 }
 
 // Follow begins to read the effects of what the loads send.
 func (t *Tracker) Follow(sent *load.Traffic) (err error) {
-	t.traffic, sent.OnIncomplete, t.w.Programs.OnLine = sent, t.exempt, t.printed
+	t.Expect(sent)
+	t.w.Programs.OnLine = t.Printed
 	t.watchLoops()
-	t.reader, err = promise.NewReader(t.w.Stage, spec.ReaderNode, func(x promise.Record) { t.read(t.w.Decoded(x)) })
+	t.reader, err = promise.NewReader(t.w.Stage, spec.ReaderNode, func(x promise.Record) { t.Read(t.w.Decoded(x)) })
 	if err != nil {
 		return err
 	}
 	for _, p := range t.w.Spec.Promises {
 		if spec.HasEffects(p.Kind) {
-			t.flows = append(t.flows, newFlows(t.w.Spec, p)...)
 			t.reader.Add(p.Topic)
 			t.reader.Add(p.DeadLetter)
 			for _, e := range p.Ends {
@@ -78,20 +93,20 @@ func (t *Tracker) Follow(sent *load.Traffic) (err error) {
 
 // exempt takes a record out of all promises.
 func (t *Tracker) exempt(x promise.Record) {
-	for _, f := range t.flows {
+	for _, f := range t.Flows {
 		f.leaveOut(x)
 	}
 }
 
-func (f *flow) leaveOut(x promise.Record) {
-	f.exempt[f.by.ID(x)] = true
-	delete(f.missing, f.by.ID(x))
+func (f *Flow) leaveOut(x promise.Record) {
+	f.Exempt[f.by.ID(x)] = true
+	delete(f.Missing, f.by.ID(x))
 }
 
 // Logs returns the effects of the promises, sorted by their names.
 func (t *Tracker) Logs() []*promise.Log {
 	logs := map[string]*promise.Log{}
-	for _, f := range t.flows {
+	for _, f := range t.Flows {
 		logs[f.log.Name] = &f.log
 	}
 	return xslices.Map(slices.Sorted(maps.Keys(logs)), func(name string) *promise.Log { return logs[name] })
@@ -122,7 +137,7 @@ type Totals struct {
 func (t *Tracker) Totals() Totals {
 	all := Totals{Standstill: t.Outage.Standstill, Excused: t.excused, Expired: t.expiry.note(t.w.Faults())}
 	if o := t.w.Outcome(); o.Err == nil && (o.Failure == nil || o.Failure.Promise != "") {
-		all.Strays, all.StrayNotes = t.strays()
+		all.Strays, all.StrayNotes = t.Strays()
 	}
 	if len(t.w.Faults()) > 0 && len(t.traffic.Grown)+len(t.traffic.NewTopics) == 0 && !t.traffic.Placed && !t.w.Waiting.Hasty() { // an output may follow the partition of its input
 		all.Misplaced = t.w.Witness.Misplaced(time.Duration(t.w.Faults()[0].At))
@@ -136,7 +151,7 @@ func (t *Tracker) Totals() Totals {
 
 // stood returns the longest standstill after a time. Rows and results are read only now and then, so only commits count for them.
 func (t *Tracker) stood(since time.Duration) (longest time.Duration) {
-	timed := xslices.Filter(t.flows, func(f *flow) bool { return f.Rows == nil })
+	timed := xslices.Filter(t.Flows, func(f *Flow) bool { return f.Rows == nil })
 	if len(timed) == 0 {
 		return t.w.Witness.LongestStandstill(since, t.traffic.Inputs(), nil)
 	}
@@ -148,7 +163,7 @@ func (t *Tracker) stood(since time.Duration) (longest time.Duration) {
 
 // Work returns when records were unfinished.
 func (t *Tracker) Work() (all []rounds.Work) {
-	for _, f := range t.flows {
+	for _, f := range t.Flows {
 		all = append(all, rounds.WorkOn(f.covered(t.traffic).By(f.by.ID), f.log.Effects)...)
 	}
 	return append(all, t.traffic.Work()...)
@@ -158,14 +173,14 @@ func (t *Tracker) Work() (all []rounds.Work) {
 func (t *Tracker) Update() (missing int) {
 	t.traffic.Collect()
 	t.followTopics()
-	for _, f := range t.flows {
+	for _, f := range t.Flows {
 		t.selectRecords(f)
-		if progress := f.update(t.traffic); t.updateAwaited(f) || progress {
+		if progress := f.Update(t.traffic); t.updateAwaited(f) || progress {
 			t.progress = t.w.Now()
 		}
 		t.w.NoDeadline = t.w.NoDeadline || len(f.adopted) > 0 // other instances may notice the new topic minutes later
 		for _, side := range f.sides {
-			side.update(t.traffic)
+			side.Update(t.traffic)
 			t.updateAwaited(side)
 		}
 		if t.w.Round() == 0 {
@@ -173,8 +188,8 @@ func (t *Tracker) Update() (missing int) {
 		}
 	}
 	t.followRetention()
-	for _, f := range t.flows {
-		missing += len(f.missing)
+	for _, f := range t.Flows {
+		missing += len(f.Missing)
 	}
 	return missing
 }

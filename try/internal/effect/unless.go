@@ -8,7 +8,7 @@ import (
 )
 
 // exemptSuspended takes the records out of a promise that its exceptions cover.
-func (t *Tracker) exemptSuspended(r checker.Run, f *flow) {
+func (t *Tracker) exemptSuspended(r checker.Run, f *Flow) {
 	until := r.SuspendedUntil(f.Promise)
 	for _, x := range t.traffic.Acked[f.From] {
 		if x.At < until {
@@ -19,7 +19,7 @@ func (t *Tracker) exemptSuspended(r checker.Run, f *flow) {
 
 // exemptCopies takes the records that the load has sent twice out of a promise. Those with concurrent copies stay if the service has
 // removed the copy that came later.
-func (t *Tracker) exemptCopies(f *flow) {
+func (t *Tracker) exemptCopies(f *Flow) {
 	for _, c := range xslices.Filter(t.traffic.Copies, func(c load.Copies) bool { return c.Source == f.From }) {
 		effects, need := 0, 1
 		for _, x := range c.Control() {

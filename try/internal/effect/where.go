@@ -30,7 +30,7 @@ func (t *Tracker) meets(p *spec.Promise, condition *spec.ItemFormula, x promise.
 }
 
 // selectRecords tests the new records of a flow.
-func (t *Tracker) selectRecords(f *flow) {
+func (t *Tracker) selectRecords(f *Flow) {
 	acked := t.traffic.Acked[f.From]
 	for _, x := range acked[f.tested:] {
 		switch {
@@ -45,7 +45,7 @@ func (t *Tracker) selectRecords(f *flow) {
 }
 
 // covered returns the records for which the promise must hold.
-func (f *flow) covered(t *load.Traffic) promise.Records {
+func (f *Flow) covered(t *load.Traffic) promise.Records {
 	if f.Where == nil && !f.skipped {
 		return t.Acked[f.From]
 	}
@@ -53,7 +53,7 @@ func (f *flow) covered(t *load.Traffic) promise.Records {
 }
 
 // readEnd adds a record to the effects of a flow if it matches one of the promise's Ends.
-func (t *Tracker) readEnd(f *flow, x promise.Record) {
+func (t *Tracker) readEnd(f *Flow, x promise.Record) {
 	if slices.ContainsFunc(f.Ends, func(e spec.Ending) bool { return e.Topic == x.Topic && e.Where != nil }) {
 		f.inEnds = append(f.inEnds, x)
 	}
@@ -63,7 +63,7 @@ func (t *Tracker) readEnd(f *flow, x promise.Record) {
 }
 
 // fieldGaps returns checker.FieldGaps for all conditions of a flow.
-func (t *Tracker) fieldGaps(f *flow) []verdict.Shortfall {
+func (t *Tracker) fieldGaps(f *Flow) []verdict.Shortfall {
 	gaps := checker.FieldGaps(f.From, t.traffic.Acked[f.From], f.Where)
 	for _, e := range f.Ends {
 		gaps = append(gaps, checker.FieldGaps(e.Topic, xslices.Filter(f.inEnds, func(x promise.Record) bool { return x.Topic == e.Topic }), e.Where)...)
@@ -72,7 +72,7 @@ func (t *Tracker) fieldGaps(f *flow) []verdict.Shortfall {
 }
 
 // tombstoneGaps reports the tombstones that a flow could not check. A service may pass on the one that a scenario injected.
-func (t *Tracker) tombstoneGaps(f *flow, seen *checker.Flow) []verdict.Shortfall {
+func (t *Tracker) tombstoneGaps(f *Flow, seen *checker.Flow) []verdict.Shortfall {
 	if len(t.traffic.Odd) > 0 || !f.skipped && len(seen.Check().AmbiguousIDs()) == 0 {
 		return nil
 	}

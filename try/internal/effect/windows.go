@@ -23,7 +23,7 @@ func (t *Tracker) Windows(newLines map[string][]promise.Printed) (all service.Wi
 		return max(since, t.w.Began(round)), ok && round > 0 && mortal[machine]
 	}}
 	exposure.MayHold = t.w.Spec.Setting(false).Has(service.Network)
-	for _, f := range xslices.Filter(t.flows, func(f *flow) bool { return !f.ExceptsCrashes() && !t.w.IsCluster(f.On) }) {
+	for _, f := range xslices.Filter(t.Flows, func(f *Flow) bool { return !f.ExceptsCrashes() && !t.w.IsCluster(f.On) }) {
 		all.Join(t.observeFlow(f).Compare().CrashWindows(exposure))
 		for _, side := range f.sides {
 			all.Join(t.observeSide(side, false).Compare().CrashWindows(exposure))

@@ -40,7 +40,7 @@ type commander struct {
 	acked   *regexp.Regexp
 	free    []linux.Client
 	running []*execution
-	queue   []*unit       // of another run, which wait for a machine
+	queue   []*Unit       // of another run, which wait for a machine
 	next    time.Duration // no execution begins earlier
 	ended   []*execution
 	targets []string // of the faults that the next execution must meet
@@ -48,7 +48,7 @@ type commander struct {
 
 // execution is one run of a command.
 type execution struct {
-	*unit
+	*Unit
 	on      linux.Client
 	begun   time.Duration
 	batches int // of the tap, before it
@@ -108,7 +108,7 @@ func (c *commander) isDue(now time.Duration) bool {
 	return !c.habit.Single && len(c.free) > 0 && now+world.Tick >= c.next
 }
 
-func (t *Traffic) sendCommand(c *commander, u *unit) {
+func (t *Traffic) sendCommand(c *commander, u *Unit) {
 	t.requests++
 	c.queue = append(c.queue, u)
 	t.startQueued(c)
@@ -118,16 +118,16 @@ func (t *Traffic) startQueued(c *commander) {
 	if len(c.queue) == 0 || len(c.free) == 0 {
 		return
 	}
-	x := &execution{unit: c.queue[0], on: c.free[0], begun: t.w.Now(), batches: len(t.w.Witness.Tap.SentBatches())}
+	x := &execution{Unit: c.queue[0], on: c.free[0], begun: t.w.Now(), batches: len(t.w.Witness.Tap.SentBatches())}
 	c.queue, c.free, c.running, c.next = c.queue[1:], c.free[1:], append(c.running, x), t.w.Now()+c.Gap()
-	values := c.Values(x.index, x.number, t.timeOf(x.unit))
+	values := c.Values(x.index, x.Number, t.timeOf(x.Unit))
 	filled := func(texts []string) []string {
 		return xslices.Map(texts, func(text string) string { return spec.Fill(text, values) })
 	}
 	own := append([]string{"TRIAL_ID={{id}}", "TRIAL_N={{n}}", "TRIAL_UUID={{uuid}}"}, c.Env...)
 	env := slices.Concat(c.ImageVariables(), filled(own))
 	x.on.Start(linux.Task{
-		Args: t.w.Spec.Expand(x.on.Machine, filled(c.Command)), Env: t.w.Environment(&spec.Service{Env: env}, x.on.Machine), Number: x.number,
+		Args: t.w.Spec.Expand(x.on.Machine, filled(c.Command)), Env: t.w.Environment(&spec.Service{Env: env}, x.on.Machine), Number: x.Number,
 		Prefers: c.targets, Lookups: &x.lookups,
 		OnSocket: func(supervisor.Socket) { x.hasDialled = true },
 		Watch: func() linux.Watcher {
@@ -142,7 +142,7 @@ func (t *Traffic) startQueued(c *commander) {
 	})
 	c.targets = nil
 	t.w.At(t.w.Now()+c.timeout(), func() {
-		x.expired = x.result == unitPending
+		x.expired = x.Result == UnitPending
 		t.endExecution(c, x, true, fmt.Sprint("did not exit within ", c.timeout()))
 	})
 }
@@ -168,15 +168,15 @@ func (t *Traffic) notePrinted(x *execution, match []string) {
 	q := promise.Request{Number: len(t.Tried[spec.Requests]) + 1, From: x.on.Name(), Key: match[1], Body: cmp.Or(match[len(match)-1], match[1]), Sent: x.begun, Answered: t.w.Now()}
 	q.Ordering = promise.Ordering{OrderKey: q.Key, Began: x.begun} // as in "acked KEY VALUE"
 	if l := t.w.Spec.Loads[x.load]; t.hasKey[x.load] {
-		q.OrderKey = l.Record(x.index, x.number, t.timeOf(x.unit)).Key.Text
+		q.OrderKey = l.Record(x.index, x.Number, t.timeOf(x.Unit)).Key.Text
 	}
 	x.tally.Printed++
 	t.Tried[spec.Requests] = append(t.Tried[spec.Requests], q.Record())
-	t.acknowledge(x.unit, spec.Requests, q.Record())
+	t.acknowledge(x.Unit, spec.Requests, q.Record())
 }
 
 func (t *Traffic) endExecution(c *commander, x *execution, failed bool, ending string) {
-	if x.result != unitPending {
+	if x.Result != UnitPending {
 		return
 	}
 	x.on.Clear()
@@ -185,7 +185,7 @@ func (t *Traffic) endExecution(c *commander, x *execution, failed bool, ending s
 	t.countBatches(x)
 	slices.Sort(x.writes)
 	t.requests--
-	t.endUnit(x.unit, c.habit.resultOf(x, t.w.RealTime), x.describe())
+	t.endUnit(x.Unit, c.habit.resultOf(x, t.w.RealTime), x.describe())
 	t.w.NoteResult(world.Route{Request: fmt.Sprint("load command ", slices.Index(t.commanders, c)+1)}, x.begun, x.asRequest(), x.describe())
 	c.running = slices.DeleteFunc(c.running, func(o *execution) bool { return o == x })
 	c.free, c.ended = append(c.free, x.on), append(c.ended, x)
@@ -195,7 +195,7 @@ func (t *Traffic) endExecution(c *commander, x *execution, failed bool, ending s
 // asRequest returns the result of an execution that has ended. An exit status alone doesn't show that a service has failed.
 func (x *execution) asRequest() world.Result {
 	switch t := x.tally; {
-	case x.result == unitAcked, t.Worked() && !t.Failed && t.Writes.Doubtful == 0:
+	case x.Result == UnitAcked, t.Worked() && !t.Failed && t.Writes.Doubtful == 0:
 		return world.Succeeded
 	case x.expired, t.Writes.Doubtful+t.Reads.Doubtful+t.Broken > 0:
 		return world.Failed
@@ -209,7 +209,7 @@ func (t *Traffic) countRequests(x *execution) {
 		x.writes = append(x.writes, writes...)
 		for _, q := range requests {
 			if q.Accepted() && !q.Reads() && x.tally.Printed == 0 {
-				x.records = append(x.records, promise.Request{Number: x.number, From: x.on.Name(), Key: q.Method + " " + q.Target, Body: q.Body,
+				x.Records = append(x.Records, promise.Request{Number: x.Number, From: x.on.Name(), Key: q.Method + " " + q.Target, Body: q.Body,
 					Sent: q.At, Answered: q.Answered, Status: q.Status}.Record())
 			}
 		}
@@ -228,7 +228,7 @@ func (t *Traffic) countBatches(x *execution) {
 		switch {
 		case b.Acked > 0:
 			records := xslices.Map(ledger.OfBatch(b), t.w.Decoded)
-			x.records = append(x.records, records...)
+			x.Records = append(x.Records, records...)
 			x.tally.Writes.Accepted += len(records)
 			retried = false
 		case b.Refused():
@@ -261,6 +261,6 @@ func (t *Traffic) Commands() []checker.Command {
 }
 
 func (x *execution) observed() checker.Execution {
-	return checker.Execution{Machine: x.on.Name(), Ending: x.describe(), Round: x.round, Worked: x.result == unitAcked, Failed: x.tally.Failed, Expired: x.expired,
+	return checker.Execution{Machine: x.on.Name(), Ending: x.describe(), Round: x.round, Worked: x.Result == UnitAcked, Failed: x.tally.Failed, Expired: x.expired,
 		Silent: x.tally == exchange.Tally{Failed: x.tally.Failed, Broken: x.tally.Broken}}
 }

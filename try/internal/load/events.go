@@ -132,7 +132,7 @@ func (t *Traffic) topicFor(l *spec.Load) string {
 
 // partitionFor returns the partition for the next record of a load, or -1 to choose it by the key. The producer of the load would
 // notice new partitions only after minutes.
-func (t *Traffic) partitionFor(l *spec.Load, u *unit) int32 {
+func (t *Traffic) partitionFor(l *spec.Load, u *Unit) int32 {
 	if u != nil && u.partition > 0 {
 		return u.partition - 1
 	}
@@ -184,7 +184,7 @@ func (t *Traffic) sendOdd(kind faults.Action) {
 // services derive from it.
 func (t *Traffic) extraRecord(k int, optional bool) spec.Template {
 	t.Sent++
-	l, u := t.w.Spec.Loads[k], &unit{index: t.counts[k], number: t.Sent, at: t.w.Now(), jumped: t.w.Jumped(), twist: twist{optional: optional}}
+	l, u := t.w.Spec.Loads[k], &Unit{index: t.counts[k], Number: t.Sent, at: t.w.Now(), jumped: t.w.Jumped(), twist: twist{optional: optional}}
 	t.noteOdd(l, u)
 	return t.recordOf(l, u)
 }

@@ -49,20 +49,20 @@ func (c *commander) timeout() time.Duration {
 }
 
 // resultOf judges an execution. In real time, connections to localhost cannot be seen.
-func (h Habit) resultOf(x *execution, realTime bool) unitResult {
+func (h Habit) resultOf(x *execution, realTime bool) UnitResult {
 	t, calm := x.tally, h.later
 	if x.index == 0 {
 		calm = h.first
 	}
 	switch {
 	case realTime && t.Failed && t.Printed == 0:
-		return unitUnknown
+		return UnitUnknown
 	case !h.Known && (t.Worked() || realTime), h.Known && h.varies && t.Untroubled(calm), h.Known && !h.varies && t.Complete(calm):
-		return unitAcked
+		return UnitAcked
 	case t.Harmless(calm) && !realTime:
-		return unitRefused
+		return UnitRefused
 	}
-	return unitUnknown
+	return UnitUnknown
 }
 
 // Study tries each command, and returns their habits by load.
@@ -89,7 +89,7 @@ func (t *Traffic) habitOf(c *commander) Habit {
 	}
 	x := first[0]
 	lack := x.lack()
-	if x.result != unitAcked || x.expired || lack.Fatal {
+	if x.Result != UnitAcked || x.expired || lack.Fatal {
 		return Habit{alone: true, Lack: lack}
 	}
 	h := Habit{Known: true, Lack: lack, first: x.tally, later: x.tally, takes: x.ended - x.begun, lead: t.leadOf(x), Single: c.Repeat == spec.Never}
@@ -101,7 +101,7 @@ func (t *Traffic) habitOf(c *commander) Habit {
 		return h
 	}
 	y := second[0]
-	h.Single = c.Repeat != spec.Always && (y.result != unitAcked || y.tally.Failed && !x.tally.Failed || t.causesNothingNew(x, y) || t.repeatsIDs(x, y))
+	h.Single = c.Repeat != spec.Always && (y.Result != UnitAcked || y.tally.Failed && !x.tally.Failed || t.causesNothingNew(x, y) || t.repeatsIDs(x, y))
 	if h.Single {
 		return h
 	}

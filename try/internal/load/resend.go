@@ -13,29 +13,29 @@ import (
 
 // Send is a unit that another run sends again.
 type Send struct {
-	load, index, Number int
-	stamp               time.Duration // of its content; 0 for the time of its sending
+	Load, Index, Number int           // as in Unit
+	Stamp               time.Duration // of its content; 0 for the time of its sending
 	After               time.Duration // the branch point
-	partition           int           // of a record, or -1
-	large               bool
-	variation           service.Variation // if its Field is not ""
+	Partition           int           // of a record, or -1
+	Large               bool
+	Variation           service.Variation // if its Field is not ""
 }
 
 // Sends returns the units since the branch point that may have had an effect.
 func (t *Traffic) Sends() (list []Send) {
-	records := map[*unit]SentRecord{}
+	records := map[*Unit]SentRecord{}
 	for _, s := range t.Records {
 		records[s.unit] = s
 	}
-	for _, u := range t.units[t.warmUnits:] {
-		x := Send{load: u.load, index: u.index, Number: u.number, stamp: u.at + u.jumped, After: max(u.at-t.warmAt, 0), partition: -1}
+	for _, u := range t.Units[t.WarmUnits:] {
+		x := Send{Load: u.load, Index: u.index, Number: u.Number, Stamp: u.at + u.jumped, After: max(u.at-t.warmAt, 0), Partition: -1}
 		if s, ok := records[u]; ok && t.w.Spec.Loads[u.load].Topic != "" {
-			x.partition, x.large = int(s.Partition), len(s.Value) == service.LargeSize
+			x.Partition, x.Large = int(s.Partition), len(s.Value) == service.LargeSize
 		}
 		if u.change != nil && !u.loose {
-			x.variation = u.change.Variation
+			x.Variation = u.change.Variation
 		}
-		if u.result != unitRefused {
+		if u.Result != UnitRefused {
 			list = append(list, x)
 		}
 	}
@@ -54,11 +54,11 @@ func Packed(s *spec.Spec, sends []Send) []Send {
 	var after time.Duration
 	for i := range sends {
 		x, gap := &sends[i], time.Duration(float64(time.Second)/rate)
-		if i > paced && x.partition >= 0 {
+		if i > paced && x.Partition >= 0 {
 			gap /= 10
 		}
-		if !timed[x.load] {
-			x.stamp = 0
+		if !timed[x.Load] {
+			x.Stamp = 0
 		}
 		x.After, after = after, after+gap
 	}
@@ -69,12 +69,12 @@ func Packed(s *spec.Spec, sends []Send) []Send {
 // the only load, without gaps and without times in their content.
 func Continued(s *spec.Spec, sends []Send, n int) []Send {
 	first := sends[0]
-	if len(s.Loads) > 1 || s.Loads[0].IsCommand() || first.index+n > s.Loads[0].Size() {
+	if len(s.Loads) > 1 || s.Loads[0].IsCommand() || first.Index+n > s.Loads[0].Size() {
 		return nil
 	}
 	all := make([]Send, n)
 	for i := range all {
-		all[i] = Send{index: first.index + i, Number: first.Number + i}
+		all[i] = Send{Index: first.Index + i, Number: first.Number + i}
 	}
 	if !Same(sends, all[:len(sends)]) {
 		return nil
@@ -85,7 +85,7 @@ func Continued(s *spec.Spec, sends []Send, n int) []Send {
 // Same reports whether two lists have units with the same content, in the same order.
 func Same(a, b []Send) bool {
 	return slices.EqualFunc(a, b, func(x, y Send) bool {
-		x.After, x.partition = y.After, y.partition
+		x.After, x.Partition = y.After, y.Partition
 		return x == y
 	})
 }
@@ -94,13 +94,13 @@ func Same(a, b []Send) bool {
 // on each other, so they only follow faster.
 func Rushed(s *spec.Spec, sends []Send) []Send {
 	sends = Packed(s, sends)
-	if slices.ContainsFunc(sends, func(x Send) bool { return x.partition < 0 }) {
+	if slices.ContainsFunc(sends, func(x Send) bool { return x.Partition < 0 }) {
 		for i := range sends {
 			sends[i].After /= 20
 		}
 		return sends
 	}
-	slices.SortStableFunc(sends, func(a, b Send) int { return cmp.Compare(b.partition, a.partition) })
+	slices.SortStableFunc(sends, func(a, b Send) int { return cmp.Compare(b.Partition, a.Partition) })
 	for i := range sends {
 		sends[i].After = time.Duration(i) * time.Millisecond
 	}
@@ -119,13 +119,13 @@ func Slowed(sends []Send) []Send {
 // Resend sends a unit of another run now.
 func (t *Traffic) Resend(s Send) {
 	t.largeUntil = 0
-	if s.large {
+	if s.Large {
 		t.largeUntil = t.w.Now() + 1
 	}
-	stamp := cmp.Or(s.stamp, t.w.Now()+t.w.Jumped())
-	u := unit{load: s.load, index: s.index, number: s.Number, at: t.w.Now(), jumped: stamp - t.w.Now()}
-	if s.variation.Field != "" {
-		u.change, _ = t.w.Spec.ChangeFor(s.variation) // the other run has had it
+	stamp := cmp.Or(s.Stamp, t.w.Now()+t.w.Jumped())
+	u := Unit{load: s.Load, index: s.Index, Number: s.Number, at: t.w.Now(), jumped: stamp - t.w.Now()}
+	if s.Variation.Field != "" {
+		u.change, _ = t.w.Spec.ChangeFor(s.Variation) // the other run has had it
 	}
 	t.sendUnit(u)
 }
@@ -133,14 +133,14 @@ func (t *Traffic) Resend(s Send) {
 // Answers returns, by the number of each unit, why it is no success; "" if it is one.
 func (t *Traffic) Answers() map[int]string {
 	all := map[int]string{}
-	for _, u := range t.units {
-		all[u.number] = u.why
+	for _, u := range t.Units {
+		all[u.Number] = u.Why
 	}
 	return all
 }
 
 // MarkWarm notes that the units so far are those that each run of the seed has sent.
-func (t *Traffic) MarkWarm() { t.warmAt, t.warmUnits = t.w.Now(), len(t.units) }
+func (t *Traffic) MarkWarm() { t.warmAt, t.WarmUnits = t.w.Now(), len(t.Units) }
 
 // WarmAt returns the time of MarkWarm.
 func (t *Traffic) WarmAt() time.Duration { return t.warmAt }
@@ -149,12 +149,12 @@ func (t *Traffic) WarmAt() time.Duration { return t.warmAt }
 // or that have a record which was given up.
 func (t *Traffic) Doubtful(answers map[int]string, givenUp func(promise.Record) bool) map[int]bool {
 	numbers := map[int]bool{}
-	for _, u := range t.units[t.warmUnits:] {
+	for _, u := range t.Units[t.WarmUnits:] {
 		if u.loose {
 			continue
 		}
-		if u.result != unitRefused && u.why != answers[u.number] || slices.ContainsFunc(u.records, givenUp) {
-			numbers[u.number] = true
+		if u.Result != UnitRefused && u.Why != answers[u.Number] || slices.ContainsFunc(u.Records, givenUp) {
+			numbers[u.Number] = true
 		}
 	}
 	return numbers

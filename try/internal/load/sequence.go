@@ -37,7 +37,7 @@ type sequence struct {
 	session
 	t       *Traffic
 	l       *spec.Load
-	u       *unit
+	u       *Unit
 	setup   *setup
 	started time.Duration   // its first step
 	began   time.Duration   // the current step
@@ -49,7 +49,7 @@ type sequence struct {
 // A step with Until is repeated in each pollEvery, by default for pollLimit.
 const pollEvery, pollLimit = 500 * time.Millisecond, time.Minute
 
-func (t *Traffic) sendSteps(l *spec.Load, u *unit) {
+func (t *Traffic) sendSteps(l *spec.Load, u *Unit) {
 	if t.setups[u.load] == nil {
 		t.setups[u.load] = &setup{session: session{values: map[string]string{}, cookies: map[string]string{}}}
 	}
@@ -144,7 +144,7 @@ func (s *sequence) awaitRecord(sent SentRecord) {
 		t.acknowledge(s.u, sent.Topic, x)
 		s.succeed(promise.Request{Body: x.Value}, world.Response{})
 	case sent.Done():
-		s.fail(unitUnknown, sent.Err)
+		s.fail(UnitUnknown, sent.Err)
 	default:
 		t.w.At(t.w.Now()+world.Tick/5, func() { s.awaitRecord(sent) })
 	}
@@ -183,7 +183,7 @@ func (s *sequence) sendRequest(step *spec.Load, x spec.Template) {
 func (s *sequence) noteVaried(q promise.Request) {
 	if s.noted != s.step() { // a step with Until repeats its request
 		s.noted = s.step()
-		q.Number, q.From, q.Sent = s.u.number, spec.ClientNode, s.t.w.Now()
+		q.Number, q.From, q.Sent = s.u.Number, spec.ClientNode, s.t.w.Now()
 		s.t.noteVaried(s.step(), s.u, q.Record)
 	}
 }
@@ -206,7 +206,7 @@ func (s *sequence) succeed(q promise.Request, resp world.Response) {
 	for _, p := range step.Take {
 		value := p.From(resp.Header, resp.Body)
 		if value == "" || value == "null" {
-			s.fail(unitUnknown, fmt.Errorf("the response has no %s for {{%s}}", cmp.Or(p.Field, p.Header, "body"), p.Text))
+			s.fail(UnitUnknown, fmt.Errorf("the response has no %s for {{%s}}", cmp.Or(p.Field, p.Header, "body"), p.Text))
 			return
 		}
 		s.values[p.Text] = value
@@ -218,7 +218,7 @@ func (s *sequence) succeed(q promise.Request, resp world.Response) {
 	s.written = true
 	s.next++
 	if s.next == len(s.l.Steps) {
-		s.end(unitAcked, "")
+		s.end(UnitAcked, "")
 		return
 	}
 	s.schedule()
@@ -231,14 +231,14 @@ func (s *sequence) succeed(q promise.Request, resp world.Response) {
 }
 
 // fail ends the sequence with the result of its current step. A read that fails after the last write takes nothing back.
-func (s *sequence) fail(result unitResult, err error) {
+func (s *sequence) fail(result UnitResult, err error) {
 	why := fmt.Sprintf("%s: %v", s.step().Place, err)
 	if s.next > s.l.LastWrite() {
-		result = unitAcked
+		result = UnitAcked
 	} else if s.written {
-		result = unitUnknown
+		result = UnitUnknown
 	}
-	if result == unitAcked && s.t.w.Round() == 0 {
+	if result == UnitAcked && s.t.w.Round() == 0 {
 		step := s.step()
 		subject := "step " + cmp.Or(step.Request, step.SQL) + " of " + step.Service
 		s.t.failedReads = xslices.AppendNew(s.t.failedReads, verdict.Shortfall{Code: "read-fails", Subject: subject, Text: why + ", even without faults"})
@@ -249,12 +249,12 @@ func (s *sequence) fail(result unitResult, err error) {
 	}
 }
 
-func (s *sequence) end(result unitResult, why string) {
+func (s *sequence) end(result UnitResult, why string) {
 	t, q := s.t, s.last
-	q.Number, q.From, q.Key = s.u.number, spec.ClientNode, s.fill(cmp.Or(s.l.Key, "{{id}}"), asItIs)
+	q.Number, q.From, q.Key = s.u.Number, spec.ClientNode, s.fill(cmp.Or(s.l.Key, "{{id}}"), asItIs)
 	q.Ordering = t.ordering(s.u, s.fill(cmp.Or(s.l.Key, "{{key}}"), asItIs), s.started)
 	t.requests, t.Tried[spec.Requests] = t.requests-1, append(t.Tried[spec.Requests], q.Record())
-	if result == unitAcked {
+	if result == UnitAcked {
 		t.acknowledge(s.u, spec.Requests, q.Record())
 	}
 	s.t.endUnit(s.u, result, why)
@@ -268,7 +268,7 @@ func (s *sequence) sendSQL(step *spec.Load) {
 	t, m := s.t, s.t.w.Services[step.Service].Pick(0)
 	store, found := t.w.StoreOn(m)
 	if !m.Ready() || !found || !store.HasSQL() {
-		s.fail(unitRefused, fmt.Errorf("%s runs neither PostgreSQL nor MySQL", m.Name()))
+		s.fail(UnitRefused, fmt.Errorf("%s runs neither PostgreSQL nor MySQL", m.Name()))
 		return
 	}
 	escapes := []string{"'", "''"}
@@ -286,7 +286,7 @@ func (s *sequence) sendSQL(step *spec.Load) {
 		switch {
 		case ended:
 		case err != nil:
-			s.fail(unitUnknown, err)
+			s.fail(UnitUnknown, err)
 		default:
 			s.succeed(q, world.Response{Body: cmp.Or(lines...)})
 		}

@@ -45,7 +45,7 @@ type Traffic struct {
 	inRemainder bool            // it has begun to send the lines of files that the rounds have left
 	latest      []spec.Template // by load
 	Sent        int
-	units       []*unit
+	Units       []*Unit
 	Times       []time.Duration // at which records and requests were sent
 	Records     []SentRecord
 	open        []SentRecord        // without a result
@@ -57,7 +57,7 @@ type Traffic struct {
 	// Tried and Acked have the records by topic, and the requests as Requests.
 	Tried, Acked map[string]promise.Records
 	warmAt       time.Duration // the branch point
-	warmUnits    int           // that were sent before it
+	WarmUnits    int           // that were sent before it
 	batches      [2]int        // of the tap that are in tried and in acked
 }
 
@@ -82,7 +82,7 @@ type SentRecord struct {
 	*scripted.Sent
 	At     time.Duration
 	source string // the topic of its load, also if it went to a new one
-	unit   *unit
+	unit   *Unit
 	value  string       // all its promise.Records share it
 	txn    *transaction // nil without one
 }
@@ -162,7 +162,7 @@ type Totals struct {
 
 // Totals returns what the loads have sent so far.
 func (t *Traffic) Totals() Totals {
-	all := Totals{Records: max(t.Sent, len(t.units)), Refused: t.refused, Refusal: t.Refusal, RefusedBy: slices.Clone(t.refusers), InRemainder: t.inRemainder}
+	all := Totals{Records: max(t.Sent, len(t.Units)), Refused: t.refused, Refusal: t.Refusal, RefusedBy: slices.Clone(t.refusers), InRemainder: t.inRemainder}
 	for k, n := range t.inRounds {
 		all.Loads = append(all.Loads, LoadCount{t.counts[k], n})
 	}
@@ -182,7 +182,7 @@ func (t *Traffic) Ruling() ruling.Ruling {
 // RoundLoad is how long an ordinary round sends at the full rate.
 const RoundLoad = 10 * time.Second
 
-func (t *Traffic) sendRecord(l *spec.Load, u *unit) {
+func (t *Traffic) sendRecord(l *spec.Load, u *Unit) {
 	x := t.recordOf(l, u)
 	if t.w.Now() < t.largeUntil && t.w.Spec.CanPad(l) {
 		x.Value = spec.Padded(x.Value, service.LargeSize)
@@ -198,7 +198,7 @@ func (t *Traffic) sendRecord(l *spec.Load, u *unit) {
 }
 
 // produce sends a record to the topic of a load. u is nil for odd input.
-func (t *Traffic) produce(l *spec.Load, x spec.Template, u *unit) SentRecord {
+func (t *Traffic) produce(l *spec.Load, x spec.Template, u *Unit) SentRecord {
 	return t.produceIn(nil, l, x, u, t.partitionFor(l, u))
 }
 
@@ -210,7 +210,7 @@ func headersOf(x spec.Template) (headers []client.Header) {
 }
 
 // produceIn is produce in the open transaction, unless txn is nil.
-func (t *Traffic) produceIn(txn *transaction, l *spec.Load, x spec.Template, u *unit, partition int32) SentRecord {
+func (t *Traffic) produceIn(txn *transaction, l *spec.Load, x spec.Template, u *Unit, partition int32) SentRecord {
 	send, topic := t.producer.SendSkewed, t.topicFor(l)
 	if txn != nil {
 		send, topic = t.txns.send, l.Topic
@@ -227,10 +227,10 @@ func (t *Traffic) produceIn(txn *transaction, l *spec.Load, x spec.Template, u *
 	return s
 }
 
-func (t *Traffic) sendRequest(l *spec.Load, u *unit) {
+func (t *Traffic) sendRequest(l *spec.Load, u *Unit) {
 	to := t.w.Services[l.Service].Pick(u.index + u.replica)
 	x := t.recordOf(l, u)
-	q := promise.Request{Number: u.number, From: spec.ClientNode, To: to.Name(), Key: x.Key.Text, Body: x.Value.Text, Headers: map[string]string{}, Sent: t.w.Now()}
+	q := promise.Request{Number: u.Number, From: spec.ClientNode, To: to.Name(), Key: x.Key.Text, Body: x.Value.Text, Headers: map[string]string{}, Sent: t.w.Now()}
 	q.Ordering = t.ordering(u, q.Key, q.Sent)
 	for _, h := range x.Headers {
 		q.Headers[h.Name] = h.Value.Text
@@ -257,7 +257,7 @@ func (t *Traffic) sendRequest(l *spec.Load, u *unit) {
 }
 
 // ordering returns the place of a unit's request in the order of a key. A varied request has none, because the varied field may be its key.
-func (t *Traffic) ordering(u *unit, key string, began time.Duration) promise.Ordering {
+func (t *Traffic) ordering(u *Unit, key string, began time.Duration) promise.Ordering {
 	if u.change != nil || !t.hasKey[u.load] {
 		return promise.Ordering{}
 	}
@@ -265,14 +265,14 @@ func (t *Traffic) ordering(u *unit, key string, began time.Duration) promise.Ord
 }
 
 // resultOfRequest takes no status for a refusal, because a service may respond with any error after a part of its work.
-func resultOfRequest(status int, err error) unitResult {
+func resultOfRequest(status int, err error) UnitResult {
 	switch {
 	case status/100 == 2:
-		return unitAcked
+		return UnitAcked
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return unitRefused
+		return UnitRefused
 	}
-	return unitUnknown
+	return UnitUnknown
 }
 
 // Collect adds the results that have arrived.
@@ -281,9 +281,9 @@ func (t *Traffic) Collect() {
 	t.open = slices.DeleteFunc(t.open, func(s SentRecord) bool {
 		if s.OK() {
 			t.acknowledge(s.unit, s.source, t.w.Decoded(s.Record()))
-			t.endUnit(s.unit, unitAcked, "")
+			t.endUnit(s.unit, UnitAcked, "")
 		} else if s.Done() {
-			t.endUnit(s.unit, unitUnknown, fmt.Sprint(s.Err))
+			t.endUnit(s.unit, UnitUnknown, fmt.Sprint(s.Err))
 		}
 		return s.Done()
 	})
@@ -324,20 +324,20 @@ func (t *Traffic) SendFor(d time.Duration) {
 }
 
 // recordOf returns the record of a unit as it is sent.
-func (t *Traffic) recordOf(l *spec.Load, u *unit) spec.Template {
+func (t *Traffic) recordOf(l *spec.Load, u *Unit) spec.Template {
 	return t.encode(l, u, t.changed(l, u, l.RecordWith(u.index, t.valuesOf(l, u))))
 }
 
-func (t *Traffic) encode(l *spec.Load, u *unit, x spec.Template) spec.Template {
-	x, err := l.Encoded(x, u.index, u.number, t.timeOf(u))
+func (t *Traffic) encode(l *spec.Load, u *Unit, x spec.Template) spec.Template {
+	x, err := l.Encoded(x, u.index, u.Number, t.timeOf(u))
 	t.w.Abort(err)
 	return x
 }
 
 // Inputs returns the acknowledged records and requests of the load.
 func (t *Traffic) Inputs() (all promise.Records) {
-	for _, u := range t.units {
-		all = append(all, u.records...)
+	for _, u := range t.Units {
+		all = append(all, u.Records...)
 	}
 	return all
 }

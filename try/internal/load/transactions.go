@@ -31,7 +31,7 @@ type transactions struct {
 type queued struct {
 	load   *spec.Load
 	record spec.Template
-	unit   *unit
+	unit   *Unit
 }
 
 type transaction struct {
@@ -150,7 +150,7 @@ func (t *Traffic) endTransaction(c *transaction) {
 		t.open = append(t.open, c.records...)
 	default:
 		for _, s := range c.records {
-			t.endUnit(s.unit, unitUnknown, fmt.Sprint(c.end.Err))
+			t.endUnit(s.unit, UnitUnknown, fmt.Sprint(c.end.Err))
 		}
 	}
 	if !c.end.OK() {

@@ -13,58 +13,59 @@ import (
 )
 
 // sendFollowers sends the other units of the entity of u.
-func (t *Traffic) sendFollowers(u unit) {
+func (t *Traffic) sendFollowers(u Unit) {
 	for k, l := range t.w.Spec.Loads {
 		if t.w.Spec.Leader(l) != t.w.Spec.Loads[u.load] {
 			continue
 		}
 		t.later(l.After, func() {
-			t.sendUnit(unit{load: k, index: u.index, number: u.number, at: t.w.Now(), jumped: t.w.Jumped(), twist: u.twist})
+			t.sendUnit(Unit{load: k, index: u.index, Number: u.Number, at: t.w.Now(), jumped: t.w.Jumped(), twist: u.twist})
 		})
 	}
 }
 
 // exemptIncomplete calls OnIncomplete if a part of the entity of u was not acknowledged.
-func (t *Traffic) exemptIncomplete(u *unit) {
+func (t *Traffic) exemptIncomplete(u *Unit) {
 	if t.w.Spec.Loads[u.load].Entity == "" || t.refused == 0 {
 		return
 	}
-	parts := xslices.Filter(t.units, func(o *unit) bool { return o.number == u.number })
-	if !slices.ContainsFunc(parts, func(o *unit) bool { return o.result == unitRefused || o.result == unitUnknown }) {
+	parts := xslices.Filter(t.Units, func(o *Unit) bool { return o.Number == u.Number })
+	if !slices.ContainsFunc(parts, func(o *Unit) bool { return o.Result == UnitRefused || o.Result == UnitUnknown }) {
 		return
 	}
 	for _, o := range parts {
-		for _, x := range o.records {
+		for _, x := range o.Records {
 			t.OnIncomplete(x)
 		}
 	}
 }
 
-// unit is what a load sends as a whole: a record, a request, a sequence of steps, or an execution of a command.
-type unit struct {
+// Unit is what a load sends as a whole: a record, a request, a sequence of steps, or an execution of a command.
+type Unit struct {
 	load, index int // it is the index-th of Spec.Loads[load]
-	number      int // in the run; its placeholders follow from it
+	Number      int // in the run; its placeholders follow from it
 	// at is when it was sent, and ended when it got its result.
 	at, ended time.Duration
 	jumped    time.Duration // how far the time in its content is ahead of at
-	result    unitResult
-	why       string // it is no success
-	// records are its acknowledged records and requests, which a story can follow.
-	records promise.Records
+	Result    UnitResult
+	Why       string // it is no success
+	// Records are its acknowledged records and requests, which a story can follow.
+	Records promise.Records
 	twist
 }
 
 // timeOf returns the time that a unit has in its content.
-func (t *Traffic) timeOf(u *unit) time.Time { return t.w.Epoch.Add(u.at + u.jumped) }
+func (t *Traffic) timeOf(u *Unit) time.Time { return t.w.Epoch.Add(u.at + u.jumped) }
 
-// unitResult is what the sender of a unit knows about it.
-type unitResult int
+// UnitResult is what the sender of a unit knows about it.
+type UnitResult int
 
+// The results of a unit.
 const (
-	unitPending unitResult = iota
-	unitAcked
-	unitRefused // it cannot have an effect
-	unitUnknown // it may have all of its effects, some, or none
+	UnitPending UnitResult = iota
+	UnitAcked
+	UnitRefused // it cannot have an effect
+	UnitUnknown // it may have all of its effects, some, or none
 )
 
 // SendOne sends the next unit of the k-th load.
@@ -111,11 +112,11 @@ func (t *Traffic) sendNext(k int) {
 }
 
 // sendUnit sends a unit now. That of another run gets the same content again.
-func (t *Traffic) sendUnit(like unit) *unit {
+func (t *Traffic) sendUnit(like Unit) *Unit {
 	l := t.w.Spec.Loads[like.load]
-	u := &unit{load: like.load, index: like.index, number: like.number, at: like.at, jumped: like.jumped, twist: like.twist}
-	t.units, t.Times = append(t.units, u), append(t.Times, t.w.Now())
-	t.Sent = max(t.Sent, u.number)
+	u := &Unit{load: like.load, index: like.index, Number: like.Number, at: like.at, jumped: like.jumped, twist: like.twist}
+	t.Units, t.Times = append(t.Units, u), append(t.Times, t.w.Now())
+	t.Sent = max(t.Sent, u.Number)
 	if !u.optional { // it takes no line of a file
 		t.counts[u.load] = max(t.counts[u.load], u.index+1)
 	}
@@ -133,12 +134,12 @@ func (t *Traffic) sendUnit(like unit) *unit {
 }
 
 // endUnit gives a unit its result. why is the reason of one that is no success.
-func (t *Traffic) endUnit(u *unit, result unitResult, why string) {
-	u.result, u.ended = result, t.w.Now()
-	if result != unitAcked {
-		u.why = why
+func (t *Traffic) endUnit(u *Unit, result UnitResult, why string) {
+	u.Result, u.ended = result, t.w.Now()
+	if result != UnitAcked {
+		u.Why = why
 	}
-	if result != unitAcked && !u.optional {
+	if result != UnitAcked && !u.optional {
 		t.refused++
 		l := t.w.Spec.Loads[u.load]
 		t.refusers = xslices.AppendNew(t.refusers, cmp.Or(l.Service, l.Source()))
@@ -148,14 +149,14 @@ func (t *Traffic) endUnit(u *unit, result unitResult, why string) {
 }
 
 // acknowledge adds a record of a unit to those that promises cover, unless the unit is optional.
-func (t *Traffic) acknowledge(u *unit, source string, x promise.Record) {
+func (t *Traffic) acknowledge(u *Unit, source string, x promise.Record) {
 	if u.optional {
 		if u.change != nil && t.w.Spec.Loads[u.load].Finite { // it may have the id of its line
 			t.OnIncomplete(x)
 		}
 		return
 	}
-	u.records, t.Acked[source] = append(u.records, x), append(t.Acked[source], x)
+	u.Records, t.Acked[source] = append(u.Records, x), append(t.Acked[source], x)
 	if source == spec.Requests { // Collect sees the acknowledgements of brokers too late for an injection point
 		t.w.Programs.Acknowledged()
 	}

@@ -33,17 +33,17 @@ type variations struct {
 // duplicates, so it must also do that for Raced.
 type Copies struct {
 	Source  string
-	control *unit   // its copy has followed after a pause
-	raced   []*unit // their copies were sent at the same time
+	control *Unit   // its copy has followed after a pause
+	raced   []*Unit // their copies were sent at the same time
 }
 
 // Control returns the acknowledged record whose copy has followed after a pause, if there is one.
-func (c Copies) Control() promise.Records { return c.control.records }
+func (c Copies) Control() promise.Records { return c.control.Records }
 
 // Raced returns the acknowledged records whose copies were sent at the same time.
 func (c Copies) Raced() (all promise.Records) {
 	for _, u := range c.raced {
-		all = append(all, u.records...)
+		all = append(all, u.Records...)
 	}
 	return all
 }
@@ -58,8 +58,8 @@ func (t *Traffic) later(d time.Duration, f func()) {
 }
 
 // next returns the next unit of the k-th load.
-func (t *Traffic) next(k int, how twist) unit {
-	return unit{load: k, index: t.counts[k], number: t.Sent + 1, at: t.w.Now(), jumped: t.w.Jumped(), twist: how}
+func (t *Traffic) next(k int, how twist) Unit {
+	return Unit{load: k, index: t.counts[k], Number: t.Sent + 1, at: t.w.Now(), jumped: t.w.Jumped(), twist: how}
 }
 
 // sendVaried sends one more unit, with a variation.
@@ -88,7 +88,7 @@ func (t *Traffic) sendVaried(v service.Variation) {
 }
 
 // noteOdd marks all records of a unit as unusual, and those that services derive from them.
-func (t *Traffic) noteOdd(l *spec.Load, u *unit) {
+func (t *Traffic) noteOdd(l *spec.Load, u *Unit) {
 	id, _ := t.valuesOf(l, u)("id")
 	t.oddIDs[id] = u.optional
 }
@@ -105,7 +105,7 @@ func generatedID(x promise.Record) string { return spec.GeneratedID.FindString(x
 const followAfter = 33 * time.Millisecond
 
 // follow sends an ordinary record to the partition of a varied one. The rest of the round may have none for it.
-func (t *Traffic) follow(varied *unit) {
+func (t *Traffic) follow(varied *Unit) {
 	l, u := t.w.Spec.Loads[varied.load], t.next(varied.load, twist{})
 	sent := xslices.Find(t.Records, func(s *SentRecord) bool { return s.unit == varied })
 	switch {
@@ -121,17 +121,17 @@ func (t *Traffic) follow(varied *unit) {
 
 // valuesOf returns a function that looks up the value of a placeholder, such as {{id}}, for the unit u.
 // l is the load of that unit, or one step of this load.
-func (t *Traffic) valuesOf(l *spec.Load, u *unit) func(string) (string, bool) {
-	return u.change.Values(l, l.Values(u.index, u.number, t.timeOf(u)))
+func (t *Traffic) valuesOf(l *spec.Load, u *Unit) func(string) (string, bool) {
+	return u.change.Values(l, l.Values(u.index, u.Number, t.timeOf(u)))
 }
 
 // changed returns a record or a request of a unit with its variation.
-func (t *Traffic) changed(l *spec.Load, u *unit, x spec.Template) spec.Template {
-	return u.change.Apply(l, x, u.index, u.number, t.timeOf(u))
+func (t *Traffic) changed(l *spec.Load, u *Unit, x spec.Template) spec.Template {
+	return u.change.Apply(l, x, u.index, u.Number, t.timeOf(u))
 }
 
 // noteVaried keeps a record or a request for the story of a failure, if it is the varied one of its unit. u may be nil.
-func (t *Traffic) noteVaried(l *spec.Load, u *unit, record func() promise.Record) {
+func (t *Traffic) noteVaried(l *spec.Load, u *Unit, record func() promise.Record) {
 	if u != nil && u.change != nil && u.change.Part == l {
 		t.varied = append(t.varied, func() promise.Varied { return promise.Varied{Record: t.w.Decoded(record()), How: u.change.How()} })
 	}
@@ -142,7 +142,7 @@ func (t *Traffic) HasVaried() bool { return len(t.varied) > 0 }
 
 // HasOptional reports whether the run has sent a unit that a service may skip.
 func (t *Traffic) HasOptional() bool {
-	return slices.ContainsFunc(t.units, func(u *unit) bool { return u.optional })
+	return slices.ContainsFunc(t.Units, func(u *Unit) bool { return u.optional })
 }
 
 // comesFromOptional reports whether a service has written a record for a varied one that it may skip. So may the next service.
@@ -175,8 +175,8 @@ type Loose struct {
 // Loose returns the units of the run that events have changed in such a way.
 func (t *Traffic) Loose() Loose {
 	x := Loose{Numbers: map[int]bool{}}
-	for _, u := range xslices.Filter(t.units, func(u *unit) bool { return u.loose }) {
-		x.Numbers[u.number] = true
+	for _, u := range xslices.Filter(t.Units, func(u *Unit) bool { return u.loose }) {
+		x.Numbers[u.Number] = true
 		for _, name := range []string{"id", "key", "uuid"} {
 			word, _ := t.valuesOf(t.w.Spec.Loads[u.load], u)(name)
 			x.Words = xslices.AppendNew(x.Words, word)
@@ -216,7 +216,7 @@ func (t *Traffic) beginHotKey(end time.Duration) {
 // sendCopies sends one unit twice with a pause, and then some units twice at once. Requests go to two replicas.
 func (t *Traffic) sendCopies() {
 	const pause, races = 2 * time.Second, 3
-	sendCopy := func(u unit) {
+	sendCopy := func(u Unit) {
 		u.optional, u.replica = true, 1
 		t.sendUnit(u)
 	}
@@ -246,7 +246,7 @@ func (t *Traffic) sendReversed() {
 			continue
 		}
 		u := t.next(k, twist{loose: true})
-		t.counts[k], t.Sent = u.index+1, u.number
+		t.counts[k], t.Sent = u.index+1, u.Number
 		t.noteOdd(l, &u)
 		parts := t.w.Spec.PartsOf(l)
 		for i, part := range slices.Backward(parts) {

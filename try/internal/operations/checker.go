@@ -26,7 +26,7 @@ import (
 type Checker struct {
 	w       *world.World
 	promise *spec.Promise // nil without the guarantee
-	history
+	History
 	recovered int // the number of rounds after whose faults the clients have made progress; the first records are one
 	watched   int // the length of the history at the last call of watch
 	gaps      []verdict.Shortfall
@@ -34,7 +34,7 @@ type Checker struct {
 
 // NewChecker returns the checker of a world. It must get every line of output.
 func NewChecker(w *world.World) *Checker {
-	c := &Checker{w: w, history: history{pending: map[client]*operation{}}}
+	c := &Checker{w: w}
 	if i := slices.IndexFunc(w.Spec.Promises, func(p *spec.Promise) bool { return p.Kind == spec.Linearizable }); i >= 0 {
 		c.promise = w.Spec.Promises[i]
 		w.OnTick = append(w.OnTick, c.watch)
@@ -50,7 +50,7 @@ func (c *Checker) Printed(l linux.Line) {
 	if c.promise == nil || c.w.Over() {
 		return
 	}
-	o, err := c.add(l)
+	o, err := c.Add(l)
 	if c.unanswered != nil && c.gaps == nil {
 		c.gaps = c.unansweredGap(c.unanswered)
 	}
@@ -113,7 +113,7 @@ func (c *Checker) Finish() (v ruling.Ruling) {
 			}
 		}
 	}
-	v.Gaps = slices.Concat(v.Gaps, c.gaps, c.readinessGaps(), c.kindGaps(), c.crashGaps())
+	v.Gaps = slices.Concat(v.Gaps, c.gaps, c.readinessGaps(), c.KindGaps(), c.crashGaps())
 	return c.checkHistory(v)
 }
 
@@ -123,7 +123,7 @@ func (c *Checker) watch() {
 		return
 	}
 	c.watched = len(c.lines)
-	err := replay(c.lines).Check()
+	err := c.Search()
 	if _, conflicts := errors.AsType[linsearch.Conflict](err); conflicts {
 		c.w.Accept(ruling.Ruling{Failure: c.conflict()})
 	} else if err != nil { // the search has used up its budget, and would do so again
@@ -132,7 +132,7 @@ func (c *Checker) watch() {
 }
 
 func (c *Checker) conflict() *ruling.Failure {
-	f, ops := explain(c.lines)
+	f, ops := c.Explain()
 	f.Headline = c.promise.String() + ": " + f.Headline
 	own := ruling.OfPromise(c.promise, &f)
 	own.Operations = ops
@@ -145,7 +145,7 @@ func (c *Checker) checkHistory(progress ruling.Ruling) (v ruling.Ruling) {
 	if c.w.Over() {
 		return v
 	}
-	err, isFinal := replay(c.lines).Check(), !progress.Failed()
+	err, isFinal := c.Search(), !progress.Failed()
 	if _, conflicts := errors.AsType[linsearch.Conflict](err); conflicts {
 		v.Failure = c.conflict()
 	} else if isFinal && err != nil {

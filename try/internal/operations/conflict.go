@@ -125,9 +125,12 @@ func possibleValues(lines []*operation) (values []string) {
 	return values
 }
 
-// explain describes the first conflict of a history that is not linearizable, and returns the operations that it names.
-func explain(all []*operation) (promise.Failure, []timeline.Operation) {
-	lines := firstConflict(all)
+// Search looks for a linearization. The error is a linsearch.Conflict if there is none.
+func (h *History) Search() error { return replay(h.lines).Check() }
+
+// Explain describes the first conflict of a history that is not linearizable, and returns the operations that it names.
+func (h *History) Explain() (promise.Failure, []timeline.Operation) {
+	lines := firstConflict(h.lines)
 	conflict, _ := conflictIn(lines)
 	labels, others := conflict.Labels()
 	ops := xslices.Map(labels, func(l linsearch.Label) *operation { return l.(*caller).operation })

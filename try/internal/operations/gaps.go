@@ -36,8 +36,8 @@ func (c *Checker) readinessGaps() (gaps []verdict.Shortfall) {
 	return gaps
 }
 
-// kindGaps has a gap for each kind of operation that was invoked. A success closes it.
-func (h *history) kindGaps() (gaps []verdict.Shortfall) {
+// KindGaps has a gap for each kind of operation that was invoked. A success closes it.
+func (h *History) KindGaps() (gaps []verdict.Shortfall) {
 	for _, f := range []string{read, write, cas} {
 		if own := xslices.Filter(h.ops, func(o *operation) bool { return o.f == f }); len(own) > 0 {
 			gaps = append(gaps, verdict.Shortfall{Code: "operation-never-succeeded", Subject: f + " operations", Closed: slices.ContainsFunc(own, (*operation).isOK),
@@ -51,7 +51,7 @@ func (h *history) kindGaps() (gaps []verdict.Shortfall) {
 // Jepsen client takes a new number after a timeout, and a process that is tied to one instance may succeed only while that one leads.
 func (c *Checker) awaitProcesses(since time.Duration) []verdict.Shortfall {
 	first := c.w.Faults()[0]
-	before := concurrency(c.ops[:c.firstAt(first.Time())])
+	before := c.Concurrency(first.Time())
 	var working []client
 	recovered := c.w.Await(c.recoveryLimit(), func() bool {
 		working = xslices.Distinct(xslices.Map(xslices.Filter(c.ops[c.firstAt(since):], (*operation).isOK), func(o *operation) client { return o.client }))
@@ -66,9 +66,9 @@ func (c *Checker) awaitProcesses(since time.Duration) []verdict.Shortfall {
 			"Check that its instance recovers, and that the client reconnects", stuck.client, len(working), before, c.recoveryLimit(), first.String())}}
 }
 
-// concurrency returns the largest number of processes that were, at one time, between their first and their last success.
-func concurrency(ops []*operation) (most int) {
-	ops = xslices.Filter(ops, (*operation).isOK)
+// Concurrency returns the largest number of processes that were, at one time, between their first and their last success before a time.
+func (h *History) Concurrency(before time.Duration) (most int) {
+	ops := xslices.Filter(h.ops[:h.firstAt(before)], (*operation).isOK)
 	last, active := map[client]*operation{}, map[client]bool{}
 	for _, o := range ops {
 		last[o.client] = o
@@ -91,7 +91,7 @@ func (c *Checker) crashGaps() (gaps []verdict.Shortfall) {
 			continue
 		}
 		add := func(subject, crash string) {
-			gaps = append(gaps, verdict.Shortfall{Code: "writes-not-read", Subject: "reads after " + subject + " of " + x.Machine, Closed: c.readsAcross(x.At),
+			gaps = append(gaps, verdict.Shortfall{Code: "writes-not-read", Subject: "reads after " + subject + " of " + x.Machine, Closed: c.ReadsAcross(x.At),
 				Text: "the writes acknowledged before " + crash + " were overwritten or never read, so losing them would go undetected. Read more often, or use more keys"})
 		}
 		add("crashes", "a crash of "+x.Machine)
@@ -102,8 +102,8 @@ func (c *Checker) crashGaps() (gaps []verdict.Shortfall) {
 	return gaps
 }
 
-// readsAcross reports whether an operation after a time has found a value that only a write acknowledged before that time can explain.
-func (h *history) readsAcross(at time.Duration) bool {
+// ReadsAcross reports whether an operation after a time has found a value that only a write acknowledged before that time can explain.
+func (h *History) ReadsAcross(at time.Duration) bool {
 	isOld := map[[2]string]bool{} // by key and value
 	for _, o := range h.ops {
 		if o.isOK() && o.f != write && o.called >= at && isOld[[2]string{o.key, o.found()}] {
@@ -120,14 +120,14 @@ func (h *history) readsAcross(at time.Duration) bool {
 func (c *Checker) Blind() (chance float64) {
 	for _, in := range c.w.Injector.Injections {
 		if c.promise != nil && in.Action == service.Watch && in.For > 0 {
-			chance = max(chance, c.blindShare(in.Due, in.Due+time.Duration(in.For)))
+			chance = max(chance, c.BlindShare(in.Due, in.Due+time.Duration(in.For)))
 		}
 	}
 	return chance
 }
 
-// blindShare returns the share of an interval in which a loss of all keys would not show, because no key is read before its next write.
-func (h *history) blindShare(from, to time.Duration) float64 {
+// BlindShare returns the share of an interval in which a loss of all keys would not show, because no key is read before its next write.
+func (h *History) BlindShare(from, to time.Duration) float64 {
 	readNext, blind, until := map[string]bool{}, time.Duration(0), to
 	pass := func(at time.Duration) { // backwards in time
 		at = min(max(at, from), to)

@@ -37,8 +37,8 @@ type operation struct {
 // client is a thread that calls one operation at a time.
 type client struct{ machine, process string }
 
-// history has the operations of a run.
-type history struct {
+// History has the operations of a run. Its zero value is empty.
+type History struct {
 	ops     []*operation // in the order of their calls
 	lines   []*operation // has each one at its call, and again at its return
 	pending map[client]*operation
@@ -61,15 +61,15 @@ const (
 )
 
 // IsClient reports whether a machine has printed an operation.
-func (h *history) IsClient(machine string) bool { return slices.Contains(h.clients, machine) }
+func (h *History) IsClient(machine string) bool { return slices.Contains(h.clients, machine) }
 
 // firstAt returns the index of the first operation that was called at a time or later.
-func (h *history) firstAt(at time.Duration) int {
+func (h *History) firstAt(at time.Duration) int {
 	return sort.Search(len(h.ops), func(i int) bool { return h.ops[i].called >= at })
 }
 
-// add parses a line of a program's output and appends it to the history. It returns nil for an ordinary log line.
-func (h *history) add(l linux.Line) (*operation, error) {
+// Add parses a line of a program's output and appends it to the history. It returns nil for an ordinary log line.
+func (h *History) Add(l linux.Line) (*operation, error) {
 	h.unanswered = nil
 	isOperation := strings.Contains(l.Text, "ype") && looksLikeOperation.MatchString(l.Text)
 	if !isOperation && !(h.IsClient(l.Machine) && looksLikeResult.MatchString(l.Text)) {
@@ -78,6 +78,9 @@ func (h *history) add(l linux.Line) (*operation, error) {
 	kind, o, err := parse(l)
 	if err != nil {
 		return nil, err
+	}
+	if h.pending == nil {
+		h.pending = map[client]*operation{}
 	}
 	if kind == invoke { // an earlier operation of this client stays unknown, as after a crash of the program
 		o.called, o.call = l.At, len(h.lines)

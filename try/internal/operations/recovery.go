@@ -30,7 +30,7 @@ func (o *operation) classes() []class {
 }
 
 // tries returns the operations that have ended and could have succeeded. A cas rightly fails if it expects an outdated value.
-func (h *history) tries() (tries []*operation) {
+func (h *History) tries() (tries []*operation) {
 	latest, inDoubt, isFair := map[string]string{}, map[string]bool{}, map[*operation]bool{}
 	for i, o := range h.lines {
 		switch {
@@ -49,15 +49,26 @@ func (h *history) tries() (tries []*operation) {
 	return tries
 }
 
-// lapse is a class that has succeeded before the faults, and only failed after them.
-type lapse struct {
+// Lapse is a class that has succeeded before the faults, and only failed after them.
+type Lapse struct {
 	class
 	tries int
 	last  time.Duration
 }
 
-// lapses compares the operations that have ended before one time with those called since another.
-func (h *history) lapses(before, since time.Duration) (all []lapse) {
+// Names returns the subject of the coverage gap, which is the same in each run, and the operations that have failed in this one.
+func (l Lapse) Names() (subject, what string) {
+	kind := l.f + " operations"
+	if l.machine != "" {
+		return kind + " of all client processes", fmt.Sprint(kind, " of ", l.client)
+	} else if l.key != "" {
+		return kind + " on all keys", fmt.Sprintf("%s on %.80s", kind, l.key)
+	}
+	return kind, kind
+}
+
+// Lapses compares the operations that have ended before one time with those called since another.
+func (h *History) Lapses(before, since time.Duration) (all []Lapse) {
 	tries, worked, refused := h.tries(), map[class]bool{}, []class{}
 	for _, o := range tries {
 		for _, k := range o.classes() {
@@ -83,7 +94,7 @@ func (h *history) lapses(before, since time.Duration) (all []lapse) {
 		classes := o.classes()
 		// The widest class that has lapsed explains the failure.
 		if i := slices.IndexFunc(classes, func(k class) bool { return lapsed[k] && (k.machine == "" || !needsLeader(k.f)) }); i >= 0 {
-			l := xslices.FindOrAdd(&all, lapse{class: classes[i]}, func(l *lapse) bool { return l.class == classes[i] })
+			l := xslices.FindOrAdd(&all, Lapse{class: classes[i]}, func(l *Lapse) bool { return l.class == classes[i] })
 			l.tries, l.last = l.tries+1, o.returned
 		}
 	}
@@ -93,23 +104,18 @@ func (h *history) lapses(before, since time.Duration) (all []lapse) {
 // awaitClasses waits until whatever has succeeded before the faults succeeds again, or isn't tried any more.
 func (c *Checker) awaitClasses() (gaps []verdict.Shortfall) {
 	first, since, end := c.w.Faults()[0], c.w.Calmed(), c.w.Now()+c.recoveryLimit()
-	stillTried := func() []lapse {
-		return xslices.Filter(c.lapses(first.Time(), since), func(l lapse) bool { return c.w.Now()-l.last < max(longestPause, (c.w.Now()-since)/2) })
+	stillTried := func() []Lapse {
+		return xslices.Filter(c.Lapses(first.Time(), since), func(l Lapse) bool { return c.w.Now()-l.last < max(longestPause, (c.w.Now()-since)/2) })
 	}
 	// Only the first lapses prolong the wait. With many keys and occasional failures there would always be a new one.
 	for awaited := stillTried(); c.w.Now() < end; c.w.Sleep(time.Second) {
-		open := xslices.Keys(stillTried(), func(l lapse) class { return l.class })
-		if awaited = xslices.Filter(awaited, func(l lapse) bool { return open[l.class] }); len(awaited) == 0 || c.w.Over() {
+		open := xslices.Keys(stillTried(), func(l Lapse) class { return l.class })
+		if awaited = xslices.Filter(awaited, func(l Lapse) bool { return open[l.class] }); len(awaited) == 0 || c.w.Over() {
 			return nil
 		}
 	}
-	for _, l := range xslices.Filter(stillTried(), func(l lapse) bool { return l.tries >= enoughTries }) {
-		subject, what := l.f+" operations", l.f+" operations"
-		if l.machine != "" {
-			subject, what = subject+" of all client processes", fmt.Sprint(what, " of ", l.client)
-		} else if l.key != "" {
-			subject, what = subject+" on all keys", fmt.Sprintf("%s on %.80s", what, l.key)
-		}
+	for _, l := range xslices.Filter(stillTried(), func(l Lapse) bool { return l.tries >= enoughTries }) {
+		subject, what := l.Names()
 		gaps = append(gaps, verdict.Shortfall{Code: "client-stopped-succeeding", Subject: "progress of " + subject, Text: fmt.Sprintf(
 			"%s stopped succeeding: all %d tries failed in the %v after the faults (first: '%s')", what, l.tries, (c.w.Now() - since).Round(time.Second), first.String())})
 	}

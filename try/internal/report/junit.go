@@ -21,7 +21,7 @@ func (r *Report) WriteJUnit(w io.Writer, took time.Duration) error {
 		headline = "interrupted: " + headline
 	}
 	problem := cli.NewJUnitProblem(headline, r.Text())
-	suite := &cli.JUnitSuite{Name: "simrun try", Time: fmt.Sprintf("%.3f", took.Seconds()), Out: escape.Text(r.text(true))}
+	suite := &cli.JUnitSuite{Name: "simrun try", Time: fmt.Sprintf("%.3f", took.Seconds()), Out: escape.Text(r.VerboseText())}
 	for i, p := range r.Promises {
 		c := cli.JUnitCase{Name: p}
 		if p == r.Promise {

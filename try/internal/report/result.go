@@ -17,6 +17,9 @@ import (
 // Text returns the report for people: the verdict, one line for each finding, and what to do next.
 func (r *Report) Text() string { return r.text(r.options.Verbose) }
 
+// VerboseText is Text with all details and commands.
+func (r *Report) VerboseText() string { return r.text(true) }
+
 func (r *Report) text(verbose bool) string { return r.result(verbose).Lines(verbose).Text(r.layout()) }
 
 // layout wraps prose on a terminal. In a file or a pipe each finding stays on one line.

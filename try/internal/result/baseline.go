@@ -51,21 +51,21 @@ func (c *Reader) baseline(p *spec.Promise) (*baseline, error) {
 
 func (c *Reader) measureBaseline(p *spec.Promise) (*baseline, error) {
 	rests := []time.Duration{3 * time.Second, 15 * time.Second, c.longestRest()}
-	sample := c.refer(Errand{Seed: 1, sample: true, rests: rests, chatty: true})
-	if sample.err != nil {
-		return nil, sample.err
+	sample := c.Refer(Errand{Seed: 1, sample: true, Rests: rests, chatty: true})
+	if sample.Err != nil {
+		return nil, sample.Err
 	}
-	runs := alike(sample,
-		c.refer(Errand{Seed: 2, sends: load.Slowed(sample.sends), rests: rests, chatty: true}),
-		c.refer(Errand{Seed: 1, future: 1, sends: load.Rushed(c.w.Spec, sample.sends), rests: rests, chatty: true}))
+	runs := Alike(sample,
+		c.Refer(Errand{Seed: 2, Sends: load.Slowed(sample.Sends), Rests: rests, chatty: true}),
+		c.Refer(Errand{Seed: 1, future: 1, Sends: load.Rushed(c.w.Spec, sample.Sends), Rests: rests, chatty: true}))
 	b := &baseline{sample: sample, results: lastResults(runs), rest: c.longestRest()}
 	if len(runs) == baselineRuns { // fewer do not show that an id is random
 		b.origins = c.traceOrigins(p, b)
 	}
 	b.model = compare.Learn(p.Rules, b.origins, b.results)
-	b.chatty = slices.ContainsFunc(runs, func(x *Reference) bool { return x.chatty })
+	b.chatty = slices.ContainsFunc(runs, func(x *Reference) bool { return x.Chatty })
 	for i, rest := range rests {
-		if !slices.ContainsFunc(runs, func(x *Reference) bool { return len(b.model.Compare(x.readings[i].Result, x.last().Result)) > 0 }) {
+		if !slices.ContainsFunc(runs, func(x *Reference) bool { return len(b.model.Compare(x.Readings[i].Result, x.Last().Result)) > 0 }) {
 			b.rest = min(2*rest, c.longestRest())
 			break
 		}
@@ -79,26 +79,26 @@ const baselineRuns = 3
 // traceOrigins finds out which fields are generated. If the inputs leave a doubt, a further run gets only the later half of the sample.
 func (c *Reader) traceOrigins(p *spec.Promise, b *baseline) compare.Origins {
 	sample := b.sample
-	origins := compare.Trace(sample.inputs, sample.last().Result, nil)
+	origins := compare.Trace(sample.inputs, sample.Last().Result, nil)
 	if !compare.Learn(p.Rules, origins, b.results).HasDoubts() {
 		return origins
 	}
 	early := map[int]bool{}
-	for _, s := range sample.sends[:(len(sample.sends)+1)/2] {
+	for _, s := range sample.Sends[:(len(sample.Sends)+1)/2] {
 		early[s.Number] = true
 	}
-	thinned := c.refer(Errand{Seed: 1, sends: sample.sends, rests: []time.Duration{c.longestRest()}, chatty: true}.without(early))
-	if thinned.err != nil {
+	thinned := c.Refer(Errand{Seed: 1, Sends: sample.Sends, Rests: []time.Duration{c.longestRest()}, chatty: true}.without(early))
+	if thinned.Err != nil {
 		return origins
 	}
-	return compare.Trace(sample.inputs, sample.last().Result, thinned.last().Result)
+	return compare.Trace(sample.inputs, sample.Last().Result, thinned.Last().Result)
 }
 
-// alike returns a reference, and the others whose load was accepted in the same way.
-func alike(first *Reference, others ...*Reference) []*Reference {
-	return append([]*Reference{first}, xslices.Filter(others, func(x *Reference) bool { return x.err == nil && maps.Equal(x.answers, first.answers) })...)
+// Alike returns a reference, and the others whose load was accepted in the same way.
+func Alike(first *Reference, others ...*Reference) []*Reference {
+	return append([]*Reference{first}, xslices.Filter(others, func(x *Reference) bool { return x.Err == nil && maps.Equal(x.Answers, first.Answers) })...)
 }
 
 func lastResults(runs []*Reference) []compare.Result {
-	return xslices.Map(runs, func(x *Reference) compare.Result { return x.last().Result })
+	return xslices.Map(runs, func(x *Reference) compare.Result { return x.Last().Result })
 }

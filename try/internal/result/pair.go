@@ -16,10 +16,10 @@ import (
 func (c *Reader) ExpectLoad(d time.Duration) { c.nextLoad = d }
 
 // playSequel sends the last load of a pair, and returns the result after it.
-func (c *Reader) playSequel(e Errand) reading {
+func (c *Reader) playSequel(e Errand) Reading {
 	c.traffic.SendFor(e.sequel)
 	c.w.Accept(c.effects.Settle(false))
-	c.effects.Watch(e.rests[0])
+	c.effects.Watch(e.Rests[0])
 	if !e.chatty {
 		c.effects.AwaitSilence()
 	}
@@ -27,23 +27,23 @@ func (c *Reader) playSequel(e Errand) reading {
 }
 
 // fromPair returns the half of a pair that has had the units of an errand, or nil.
-func (c *comparer) fromPair(e Errand) *Reference {
+func (c *Comparer) fromPair(e Errand) *Reference {
 	s := c.w.Spec
 	if c.confirms || slices.ContainsFunc(s.Loads, func(l *spec.Load) bool { return l.HasTimes() || l.IsCommand() }) {
 		return nil
 	}
 	for _, x := range c.pairs {
-		if load.Same(load.Packed(s, x.sends), e.sends) {
-			return &Reference{readings: []reading{x.sequel}, answers: x.answers}
+		if load.Same(load.Packed(s, x.Sends), e.Sends) {
+			return &Reference{Readings: []Reading{x.Sequel}, Answers: x.Answers}
 		}
 	}
-	hasLatest := slices.ContainsFunc(e.sends, func(x load.Send) bool { return x.Number == c.traffic.Sent }) // the last load continues there
+	hasLatest := slices.ContainsFunc(e.Sends, func(x load.Send) bool { return x.Number == c.traffic.Sent }) // the last load continues there
 	if c.nextLoad == 0 || !hasLatest {
 		return nil
 	}
 	e.sequel = c.nextLoad
-	x := c.refer(e)
-	if x.err != nil || x.standsStill(c.model) != nil {
+	x := c.Refer(e)
+	if x.Err != nil || x.standsStill(c.Model) != nil {
 		return nil
 	}
 	c.pairs = xslices.AppendNew(c.pairs, x)

@@ -95,20 +95,20 @@ func (c *Reader) readTablesOn(m *linux.Machine) error {
 	return nil
 }
 
-// reading is the result of a run at one time.
-type reading struct {
+// Reading is the result of a run at one time.
+type Reading struct {
 	compare.Result
 	unread map[string]error // see outputs
 }
 
-func (x reading) unreadServices() []string { return slices.Sorted(maps.Keys(x.unread)) }
+func (x Reading) unreadServices() []string { return slices.Sorted(maps.Keys(x.unread)) }
 
 func unreadDatabase(service, why string) verdict.Shortfall {
 	return verdict.Shortfall{Code: "database-unread", Subject: "reading of the database of " + service, Text: fmt.Sprintf("the database of %s was not read (%s)", service, why)}
 }
 
 // gaps returns a shortfall for each database that was not read, unless a promise ignores it.
-func (x reading) gaps(p *spec.Promise) (list []verdict.Shortfall) {
+func (x Reading) gaps(p *spec.Promise) (list []verdict.Shortfall) {
 	for _, service := range x.unreadServices() {
 		if !slices.Contains(p.Rules.Ignore, service) {
 			why := strings.Join(strings.Fields(x.unread[service].Error()), " ")
@@ -119,7 +119,7 @@ func (x reading) gaps(p *spec.Promise) (list []verdict.Shortfall) {
 }
 
 // readResult returns the result so far.
-func (c *Reader) readResult() reading {
+func (c *Reader) readResult() Reading {
 	c.readTables()
 	o, all := &c.effects.Outputs, compare.Result{}
 	mask := &compare.Mask{Epoch: c.w.Epoch, Machines: xslices.Map(c.w.Machines, (*linux.Machine).Name)}
@@ -147,7 +147,7 @@ func (c *Reader) readResult() reading {
 			add(compare.Table, name, mask.Row(x.Key, x.Value))
 		}
 	}
-	return reading{all, c.unread}
+	return Reading{all, c.unread}
 }
 
 func (c *Reader) kindOfLastValues(topic string) compare.Kind {

@@ -31,11 +31,11 @@ type Errand struct {
 	sample bool
 	// counts makes it collect the outputs of each record, in place of a result.
 	counts bool
-	sends  []load.Send
-	steps  []load.Send   // of a series
+	Sends  []load.Send
+	Steps  []load.Send   // of a series
 	sequel time.Duration // the last load of a pair
-	// rests are the times after the load at which it reads its result.
-	rests []time.Duration
+	// Rests are the times after the load at which it reads its result.
+	Rests []time.Duration
 	// chatty says that the services never fall silent, so it does not wait for that.
 	chatty bool
 	jumps  []faults.Fault
@@ -44,20 +44,21 @@ type Errand struct {
 
 // Reference is the outcome of an errand.
 type Reference struct {
-	before   reading   // the load of a sample
-	readings []reading // for each rest
-	steps    []reading // of a series
-	sequel   reading   // of a pair
-	sends    []load.Send
+	before   Reading   // the load of a sample
+	Readings []Reading // for each rest
+	Steps    []Reading // of a series
+	Sequel   Reading   // of a pair
+	Sends    []load.Send
 	inputs   []compare.Row  // of a sample
-	answers  map[int]string // by the number of a unit; see unit.why
-	chatty   bool
+	Answers  map[int]string // by the number of a unit; see load.Unit.Why
+	Chatty   bool
 	outputs  effect.Reference
 	standstill
-	err error
+	Err error
 }
 
-func (x *Reference) last() reading { return x.readings[len(x.readings)-1] }
+// Last returns the result after the longest rest.
+func (x *Reference) Last() Reading { return x.Readings[len(x.Readings)-1] }
 
 // sampleTime returns how long a run sends its own load, if its Errand has sample set.
 func sampleTime(s *spec.Spec) time.Duration {
@@ -79,7 +80,7 @@ func (c *Reader) Play(e Errand, playSingle func()) (*Reference, ruling.Ruling) {
 		c.traffic.SendFor(sampleTime(c.w.Spec))
 	}
 	span := c.changeClocks(e)
-	for _, s := range e.sends {
+	for _, s := range e.Sends {
 		span = max(span, s.After)
 		c.w.At(c.w.Now()+s.After, func() { c.traffic.Resend(s) })
 	}
@@ -93,24 +94,24 @@ func (c *Reader) Play(e Errand, playSingle func()) (*Reference, ruling.Ruling) {
 		return x, v
 	}
 	sent := c.w.Now()
-	for _, rest := range e.rests {
+	for _, rest := range e.Rests {
 		c.effects.Watch(sent + rest - c.w.Now())
-		x.chatty = c.effects.LastOutput() > c.w.Now()-2*effect.Silence
+		x.Chatty = c.effects.LastOutput() > c.w.Now()-2*effect.Silence
 		if !e.chatty {
 			c.effects.AwaitSilence()
 		}
-		x.readings = append(x.readings, c.readResult())
+		x.Readings = append(x.Readings, c.readResult())
 	}
-	x.steps = c.playSteps(e)
+	x.Steps = c.playSteps(e)
 	if e.sequel > 0 {
-		x.sequel = c.playSequel(e)
+		x.Sequel = c.playSequel(e)
 	}
-	x.sends, x.answers = c.traffic.Sends(), c.traffic.Answers()
+	x.Sends, x.Answers = c.traffic.Sends(), c.traffic.Answers()
 	if e.sample {
 		mask := &compare.Mask{Epoch: c.w.Epoch}
 		x.inputs = xslices.Map(c.traffic.Inputs(), func(in promise.Record) compare.Row { return mask.Row(in.Key, in.Value) })
 	}
-	x.standstill = c.findStandstill(commits, e.rests[len(e.rests)-1])
+	x.standstill = c.findStandstill(commits, e.Rests[len(e.Rests)-1])
 	return x, c.effects.WatchCrashes()
 }
 
@@ -141,8 +142,8 @@ func (c *References) of(key [sha256.Size]byte) *keptReference {
 	return c.list[len(c.list)-1]
 }
 
-// refer returns the outcome of an errand. The time of this run stands still meanwhile.
-func (c *Reader) refer(e Errand) *Reference {
+// Refer returns the outcome of an errand. The time of this run stands still meanwhile.
+func (c *Reader) Refer(e Errand) *Reference {
 	kept := c.refs.of(sha256.Sum256(fmt.Append(nil, e, c.w.Epoch, len(c.w.Archives))))
 	kept.mu.Lock()
 	defer kept.mu.Unlock()
@@ -153,11 +154,11 @@ func (c *Reader) refer(e Errand) *Reference {
 	switch {
 	case c.w.Ctx.Err() != nil:
 		c.w.Abort(c.w.Ctx.Err())
-		return &Reference{err: c.w.Ctx.Err()}
+		return &Reference{Err: c.w.Ctx.Err()}
 	case o.Failure != nil:
-		kept.Reference = &Reference{err: errors.New(o.Failure.Headline)}
+		kept.Reference = &Reference{Err: errors.New(o.Failure.Headline)}
 	case o.Err != nil:
-		kept.Reference = &Reference{err: o.Err}
+		kept.Reference = &Reference{Err: o.Err}
 	default:
 		kept.Reference = x
 	}
@@ -166,6 +167,6 @@ func (c *Reader) refer(e Errand) *Reference {
 
 // without returns the errand without some units, by their numbers.
 func (e Errand) without(numbers map[int]bool) Errand {
-	e.sends = xslices.Filter(e.sends, func(s load.Send) bool { return !numbers[s.Number] })
+	e.Sends = xslices.Filter(e.Sends, func(s load.Send) bool { return !numbers[s.Number] })
 	return e
 }

@@ -8,55 +8,55 @@ import (
 // units one by one, and reads the result after each. That is a series. It can only show that a result is right. Any other result gets a
 // reference of its own.
 
-// A series has seriesSteps results. Few runs send more than longestSeries units.
-const seriesSteps, longestSeries = 32, 160
+// A series has SeriesSteps results. Few runs send more than longestSeries units.
+const SeriesSteps, longestSeries = 32, 160
 
 // playSteps sends the steps of an errand, and returns the result after each.
-func (c *Reader) playSteps(e Errand) (steps []reading) {
-	for _, s := range e.steps {
+func (c *Reader) playSteps(e Errand) (steps []Reading) {
+	for _, s := range e.Steps {
 		c.traffic.Resend(s)
-		c.effects.Watch(e.rests[0])
+		c.effects.Watch(e.Rests[0])
 		steps = append(steps, c.readResult())
 	}
 	return steps
 }
 
-// referCheaply is refer. It takes the reference from a series that has the result of this run, or else from a pair.
-func (c *comparer) referCheaply(e Errand) *Reference {
+// ReferCheaply is Refer. It takes the reference from a series that has the result of this run, or else from a pair.
+func (c *Comparer) ReferCheaply(e Errand) *Reference {
 	x := c.fromSeries(e)
-	if x == nil || len(c.model.Compare(c.got.Result, x.last().Result)) > 0 {
+	if x == nil || len(c.Model.Compare(c.Got.Result, x.Last().Result)) > 0 {
 		x = c.fromPair(e)
 	}
 	if x == nil {
-		return c.refer(e)
+		return c.Refer(e)
 	}
 	return x
 }
 
 // fromSeries returns the step of a series that has had the units of an errand, or nil.
-func (c *comparer) fromSeries(e Errand) *Reference {
-	n := len(e.sends)
+func (c *Comparer) fromSeries(e Errand) *Reference {
+	n := len(e.Sends)
 	// With the longest rest, a step would cost as much as a reference.
-	isWorthIt := len(c.w.Spec.Situations) > 0 && e.rests[0] < c.longestRest() && 0 < n && n <= longestSeries
+	isWorthIt := len(c.w.Spec.Situations) > 0 && e.Rests[0] < c.longestRest() && 0 < n && n <= longestSeries
 	if !isWorthIt {
 		return nil
 	}
-	before := (n - 1) / seriesSteps * seriesSteps
+	before := (n - 1) / SeriesSteps * SeriesSteps
 	whole, series := e, e
-	whole.sends = load.Continued(c.w.Spec, e.sends, before+seriesSteps)
-	if whole.sends == nil {
+	whole.Sends = load.Continued(c.w.Spec, e.Sends, before+SeriesSteps)
+	if whole.Sends == nil {
 		return nil
 	}
-	series.sends, series.steps = whole.sends[:before], whole.sends[before:]
-	x, plain := c.refer(series), c.refer(whole)
+	series.Sends, series.Steps = whole.Sends[:before], whole.Sends[before:]
+	x, plain := c.Refer(series), c.Refer(whole)
 	if !c.endAlike(x, plain) {
 		return nil
 	}
-	return &Reference{readings: []reading{x.steps[n-1-before]}, answers: x.answers}
+	return &Reference{Readings: []Reading{x.Steps[n-1-before]}, Answers: x.Answers}
 }
 
 // endAlike reports whether the pauses of a series have changed nothing, and the services have worked up to its end.
-func (c *comparer) endAlike(series, plain *Reference) bool {
-	return plain.err == nil && len(alike(plain, series)) == 2 && plain.standsStill(c.model) == nil &&
-		len(c.model.Compare(series.steps[seriesSteps-1].Result, plain.last().Result)) == 0
+func (c *Comparer) endAlike(series, plain *Reference) bool {
+	return plain.Err == nil && len(Alike(plain, series)) == 2 && plain.standsStill(c.Model) == nil &&
+		len(c.Model.Compare(series.Steps[SeriesSteps-1].Result, plain.Last().Result)) == 0
 }

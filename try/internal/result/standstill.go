@@ -21,7 +21,7 @@ type standstill struct {
 	// uncommitted has the groups that have not committed some records, although they had committed all before the load.
 	uncommitted lag
 	// further is the result after more input. It is read only if no commits tell, and is nil otherwise.
-	further *reading
+	further *Reading
 }
 
 // lag has, for each group that commits, a topic with records that it has not committed, or "".
@@ -76,7 +76,7 @@ func (x *Reference) standsStill(model *compare.Model) (list []verdict.Shortfall)
 		list = append(list, verdict.Shortfall{Code: "commits-missing", Subject: "commits of group " + group,
 			Text: fmt.Sprintf("group %s does not commit all records of %s%s", group, x.uncommitted[group], consequence)})
 	}
-	if x.further != nil && len(model.Compare(x.further.Result, x.last().Result)) == 0 {
+	if x.further != nil && len(model.Compare(x.further.Result, x.Last().Result)) == 0 {
 		list = append(list, verdict.Shortfall{Code: "input-changes-nothing", Subject: "effect of further input", Text: "further input changes nothing that is compared" + consequence})
 	}
 	return list

@@ -71,7 +71,7 @@ func (c *Reader) checkStatement(p *spec.Promise) (ruling.Ruling, *checker.Object
 		return c.tablesNow()
 	}
 	v, found := checker.Statement(run, p, seen)
-	unread := reading{unread: c.unread}.gaps(p)
+	unread := Reading{unread: c.unread}.gaps(p)
 	if p.Kind == spec.Judge {
 		unread = append(unread, c.unknownStores(p)...)
 	}

@@ -36,7 +36,7 @@ func (c *Reader) skewedErrands(sends []load.Send) []Errand {
 		}
 	}
 	return xslices.Map(skews, func(skew time.Duration) Errand {
-		return Errand{Seed: c.w.Seed, sends: load.Packed(c.w.Spec, sends), skew: skew}
+		return Errand{Seed: c.w.Seed, Sends: load.Packed(c.w.Spec, sends), skew: skew}
 	})
 }
 

@@ -163,7 +163,8 @@ func (r *run) all() outcome {
 func (r *run) open() error {
 	err := r.w.Open(host{r})
 	if err == nil {
-		r.effects, err = effect.New(r.w)
+		r.effects = effect.New(r.w)
+		err = r.effects.Serve()
 	}
 	if err == nil {
 		err = r.w.AddRegistry()

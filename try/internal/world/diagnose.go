@@ -21,9 +21,9 @@ import (
 	"trial/try/internal/ruling"
 )
 
-// refusalsBefore returns the calls that the simulation has refused, if they may be why a service does not work. Those of the
+// RefusalsBefore returns the calls that the simulation has refused, if they may be why a service does not work. Those of the
 // machines that the failure names come first, and each call is there once.
-func refusalsBefore(f *ruling.Failure, all []supervisor.Refusal) []supervisor.Refusal {
+func RefusalsBefore(f *ruling.Failure, all []supervisor.Refusal) []supervisor.Refusal {
 	if f.Worked || f.Promise != "" && f.Kind != promise.Crashing {
 		return nil
 	}

@@ -37,8 +37,8 @@ func (s SkippedFault) String() string {
 	return fmt.Sprintf("fault '%s' in round %d %s: %s", s.Fault, s.Round, what, s.Why)
 }
 
-// skippedFaults returns the faults that have not happened as they are written. If the run is not complete, those that still wait do not count.
-func (w *World) skippedFaults(complete bool) (list []SkippedFault) {
+// SkippedFaults returns the faults that have not happened as they are written. If the run is not complete, those that still wait do not count.
+func (w *World) SkippedFaults(complete bool) (list []SkippedFault) {
 	for _, in := range w.Injector.All() {
 		if why := in.Reason(complete); why != "" {
 			list = append(list, SkippedFault{w.Seed, in.Place.Round, service.WithTime(in.Fault), why, in.Happened(), w.Spec.Schedule != nil})

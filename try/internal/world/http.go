@@ -31,12 +31,12 @@ func (peer) Drained() {}
 // handler answers a request of a machine, now or later.
 type handler func(from string, q *http.Request, body []byte, reply func(http.Handler))
 
-// serverConn is a connection to a server of Trial. It needs no goroutine, so it works in virtual time.
-type serverConn struct {
+// ServerConn is a connection to a server of Trial. It needs no goroutine, so it works in virtual time.
+type ServerConn struct {
 	peer
-	conn      supervisor.Conn
+	Conn      supervisor.Conn
 	from      string
-	handle    handler
+	Handle    handler
 	in        []byte
 	busy      bool // with a request
 	eof       bool
@@ -49,29 +49,29 @@ func (w *World) Serve(name string, port uint16, handle handler, refuse func(clas
 	if err == nil {
 		n.OnRefuse = refuse
 		n.Listen(port, func(c supervisor.Conn, from netip.AddrPort) supervisor.Peer {
-			return &serverConn{conn: c, from: w.Programs.Host(from.Addr()), handle: handle}
+			return &ServerConn{Conn: c, from: w.Programs.Host(from.Addr()), Handle: handle}
 		})
 	}
 	return err
 }
 
 // Data implements supervisor.Peer.
-func (c *serverConn) Data(b []byte) {
+func (c *ServerConn) Data(b []byte) {
 	c.in = append(c.in, b...)
 	c.next()
 }
 
 // EOF implements supervisor.Peer.
-func (c *serverConn) EOF() {
+func (c *ServerConn) EOF() {
 	c.eof = true
 	c.next()
 }
 
 // Ended implements supervisor.Peer.
-func (c *serverConn) Ended(syscall.Errno) {}
+func (c *ServerConn) Ended(syscall.Errno) {}
 
 // next handles the next request, if it is complete.
-func (c *serverConn) next() {
+func (c *ServerConn) next() {
 	if c.busy {
 		return
 	}
@@ -85,16 +85,16 @@ func (c *serverConn) next() {
 	switch {
 	case err == nil:
 		c.in, c.busy, c.continued = c.in[len(c.in)-rest.Len()-in.Buffered():], true, false
-		c.handle(c.from, q, body, func(h http.Handler) { c.reply(h, q, body) })
+		c.Handle(c.from, q, body, func(h http.Handler) { c.reply(h, q, body) })
 	case c.eof || q == nil && bytes.Contains(c.in, []byte("\r\n\r\n")) || len(c.in) > 0 && c.in[0] < 'A':
-		c.conn.Close(false) // the last two cases are no HTTP
+		c.Conn.Close(false) // the last two cases are no HTTP
 	case q != nil && q.Header.Get("Expect") != "" && !c.continued:
 		c.continued = true
-		c.conn.Write([]byte("HTTP/1.1 100 Continue\r\n\r\n"))
+		c.Conn.Write([]byte("HTTP/1.1 100 Continue\r\n\r\n"))
 	}
 }
 
-func (c *serverConn) reply(h http.Handler, q *http.Request, body []byte) {
+func (c *ServerConn) reply(h http.Handler, q *http.Request, body []byte) {
 	w := httptest.NewRecorder()
 	q.Body = io.NopCloser(bytes.NewReader(body))
 	h.ServeHTTP(w, q)
@@ -102,9 +102,9 @@ func (c *serverConn) reply(h http.Handler, q *http.Request, body []byte) {
 	resp.ContentLength, resp.Close, resp.Request = int64(w.Body.Len()), q.Close, q
 	var out bytes.Buffer
 	_ = resp.Write(&out) // a buffer does not fail
-	c.conn.Write(out.Bytes())
+	c.Conn.Write(out.Bytes())
 	if q.Close {
-		c.conn.Close(false)
+		c.Conn.Close(false)
 		return
 	}
 	c.busy = false
@@ -129,18 +129,18 @@ func readResponse(resp *http.Response) (Response, error) {
 	return Response{resp.StatusCode, resp.Header, resp.Cookies(), string(body)}, err
 }
 
-// clientConn is a connection for one request of the load.
-type clientConn struct {
+// ClientConn is a connection for one request of the load.
+type ClientConn struct {
 	peer
-	conn supervisor.Conn
+	Conn supervisor.Conn
 	in   []byte
-	done func(resp Response, err error) // nil after its call
+	Done func(resp Response, err error) // nil after its call
 }
 
 // Request sends a request to a machine. template is its line with the placeholders. done gets the response.
 func (w *World) Request(to *linux.Machine, template, line string, x spec.Template, done func(resp Response, err error)) {
 	sent := w.Now()
-	c := &clientConn{done: func(resp Response, err error) {
+	c := &ClientConn{Done: func(resp Response, err error) {
 		w.NoteResult(Route{to.Name(), template}, sent, resultOf(resp.Status, err), fmt.Sprint(cmp.Or(err, fmt.Errorf("status %d", resp.Status))))
 		done(resp, err)
 	}}
@@ -161,21 +161,21 @@ func (w *World) Request(to *linux.Machine, template, line string, x spec.Templat
 	fmt.Fprintf(&out, "%s HTTP/1.1\r\nHost: %s\r\n", line, headers.Get("Host"))
 	headers.Del("Host")
 	_ = headers.Write(&out)
-	c.conn = w.client.Forward(addr, c)
-	c.conn.Write([]byte(out.String() + "\r\n" + x.Value.Text))
+	c.Conn = w.client.Forward(addr, c)
+	c.Conn.Write([]byte(out.String() + "\r\n" + x.Value.Text))
 	w.At(w.Now()+RequestTimeout, func() { c.finish(Response{}, errNoResponse) })
 }
 
-func (c *clientConn) finish(resp Response, err error) {
-	if done := c.done; done != nil {
-		c.done = nil
-		c.conn.Close(false)
+func (c *ClientConn) finish(resp Response, err error) {
+	if done := c.Done; done != nil {
+		c.Done = nil
+		c.Conn.Close(false)
 		done(resp, err)
 	}
 }
 
 // Data implements supervisor.Peer. The connection stays until the response is complete, so that the server gets no error.
-func (c *clientConn) Data(b []byte) {
+func (c *ClientConn) Data(b []byte) {
 	c.in = append(c.in, b...)
 	if resp, err := http.ReadResponse(bufio.NewReader(bytes.NewReader(c.in)), nil); err == nil && (resp.ContentLength >= 0 || resp.TransferEncoding != nil) {
 		whole, err := readResponse(resp)
@@ -186,10 +186,10 @@ func (c *clientConn) Data(b []byte) {
 }
 
 // EOF implements supervisor.Peer.
-func (c *clientConn) EOF() { c.Ended(0) }
+func (c *ClientConn) EOF() { c.Ended(0) }
 
 // Ended implements supervisor.Peer. A client that has the status knows the result.
-func (c *clientConn) Ended(no syscall.Errno) {
+func (c *ClientConn) Ended(no syscall.Errno) {
 	resp, err := http.ReadResponse(bufio.NewReader(bytes.NewReader(c.in)), nil)
 	switch {
 	case err == nil:

@@ -47,9 +47,9 @@ func (w *World) SumUp() {
 	w.outcome.Code, w.outcome.Uninstrumented = w.Programs.Coverage(), w.Programs.Uninstrumented()
 	w.outcome.Hash, w.outcome.Virtual, w.outcome.Files = w.Programs.Hash(), w.Now(), w.Programs.HostFiles()
 	w.outcome.Jumps, w.outcome.Fixed = w.Jumped() > 0, w.Programs.Fixed
-	w.outcome.Output, w.outcome.Limits, w.outcome.Skipped = w.Programs.Lines(), w.Programs.Notes(), w.skippedFaults(!w.Over())
+	w.outcome.Output, w.outcome.Limits, w.outcome.Skipped = w.Programs.Lines(), w.Programs.Notes(), w.SkippedFaults(!w.Over())
 	if f := w.outcome.Failure; f != nil {
-		f.Refusals = refusalsBefore(f, w.Programs.Refusals())
+		f.Refusals = RefusalsBefore(f, w.Programs.Refusals())
 		w.recognize(f)
 		w.noteLogins()
 	}

@@ -16,33 +16,33 @@ import (
 type status struct {
 	mu      sync.Mutex
 	world   *linux.World // nil while the brokers start
-	doing   doing
+	doing   Position
 	partial Outcome // stands for the run if it does not end after an interrupt
-	still   standstill
+	still   Watchdog
 }
 
-// standstill notices that virtual time does not advance.
-type standstill struct {
+// Watchdog notices that virtual time does not advance.
+type Watchdog struct {
 	at    time.Duration
 	since time.Time
 }
 
-// stuckAfter is the real time without any virtual time after which a run seems stuck.
-const stuckAfter = 3 * time.Second
+// StuckAfter is the real time without any virtual time after which a run seems stuck.
+const StuckAfter = 3 * time.Second
 
-// stuck takes the virtual and the real time, and reports whether the run seems stuck.
-func (s *standstill) stuck(at time.Duration, now time.Time) bool {
+// Stuck takes the virtual and the real time, and reports whether the run seems stuck.
+func (s *Watchdog) Stuck(at time.Duration, now time.Time) bool {
 	if at != s.at || s.since.IsZero() {
 		s.at, s.since = at, now
 	}
-	return now.Sub(s.since) >= stuckAfter
+	return now.Sub(s.since) >= StuckAfter
 }
 
-// doing says where a run is.
-type doing struct {
-	at    time.Duration
-	phase string
-	waits string // such as "waits for 3 effects"; "" if it only lets time pass
+// Position says where a run is.
+type Position struct {
+	At    time.Duration
+	Phase string
+	Waits string // such as "waits for 3 effects"; "" if it only lets time pass
 }
 
 // Enter begins a phase of the run.
@@ -53,14 +53,14 @@ func (w *World) Enter(phase string) {
 
 // publish shows the state of the run to other goroutines.
 func (w *World) publish() {
-	d := doing{phase: w.phase, waits: w.waits}
+	d := Position{Phase: w.phase, Waits: w.waits}
 	if w.Programs != nil {
-		d.at = w.Now()
+		d.At = w.Now()
 	} else if w.Stage != nil {
-		d.at = time.Duration(w.Stage.Now())
+		d.At = time.Duration(w.Stage.Now())
 	}
-	if i := slices.IndexFunc(w.Machines, (*linux.Machine).Starting); i >= 0 && d.waits == "" && !w.Injector.Waits() && d.at >= w.Injector.Until {
-		d.waits = "waiting for " + w.Machines[i].Name() + " (" + w.Machines[i].NotReady() + ")"
+	if i := slices.IndexFunc(w.Machines, (*linux.Machine).Starting); i >= 0 && d.Waits == "" && !w.Injector.Waits() && d.At >= w.Injector.Until {
+		d.Waits = "waiting for " + w.Machines[i].Name() + " (" + w.Machines[i].NotReady() + ")"
 	}
 	s := &w.status
 	s.mu.Lock()
@@ -81,7 +81,7 @@ func (w *World) Doing() (text, busy string) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return describe(w.Seed, d, a, w.RealTime, s.still.stuck(a.At, time.Now())), a.Machine
+	return Describe(w.Seed, d, a, w.RealTime, s.still.Stuck(a.At, time.Now())), a.Machine
 }
 
 // Abandoned returns the last published outcome of a run that has not ended after an interrupt. Other goroutines may call it.
@@ -90,7 +90,7 @@ func (w *World) Abandoned() Outcome {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	o := s.partial
-	o.Interrupted, o.Virtual = !o.Failed(), s.doing.at
+	o.Interrupted, o.Virtual = !o.Failed(), s.doing.At
 	if s.world != nil {
 		o.Output = s.world.Lines()
 	}
@@ -100,14 +100,14 @@ func (w *World) Abandoned() Outcome {
 // leastShare is the part of the real time from which a process is called busy.
 const leastShare = 0.2
 
-// describe names threads and system calls only for a run that seems stuck.
-func describe(seed uint64, d doing, a supervisor.Activity, realTime, stuck bool) string {
-	text := fmt.Sprintf("seed %d at %.1fs", seed, max(d.at, a.At).Seconds())
+// Describe returns the line of progress for a run. It names threads and system calls only for a run that seems stuck.
+func Describe(seed uint64, d Position, a supervisor.Activity, realTime, stuck bool) string {
+	text := fmt.Sprintf("seed %d at %.1fs", seed, max(d.At, a.At).Seconds())
 	if !realTime {
 		text += " of virtual time"
 	}
-	if text += ", " + d.phase; d.waits != "" {
-		text += ": " + d.waits
+	if text += ", " + d.Phase; d.Waits != "" {
+		text += ": " + d.Waits
 	}
 	if a.Share < leastShare {
 		return text
