@@ -29,7 +29,7 @@ var (
 func (t *Tree) Dates() ([]string, error) {
 	var bad []string
 	for _, f := range t.Files {
-		if !f.Test && !under(f.Pkg, "sim/testkit/...", "tests/...") {
+		if !f.Test && !under(f.Pkg, "sim/testkit/...", "tests/...") || !f.mentions("time.Now") {
 			continue
 		}
 		ast.Inspect(f.AST, func(n ast.Node) bool {

@@ -24,7 +24,7 @@ func (t *Tree) NewKerr() (bad []string) {
 		}
 	}
 	for _, f := range t.Files {
-		if f.Test || under(f.Pkg, xkerrPackage, "examples/...", "tests/...") {
+		if f.Test || under(f.Pkg, xkerrPackage, "examples/...", "tests/...") || !f.mentions("kerr.") {
 			continue
 		}
 		for n := range ast.Preorder(f.AST) {

@@ -1,9 +1,11 @@
 package tidy
 
 import (
+	"bytes"
 	"go/ast"
 	"go/build"
 	"go/types"
+	"io"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -67,7 +69,8 @@ func (t *Tree) isBuilt(f *File) bool {
 	return slices.ContainsFunc(testBuilds, func(b testBuild) bool {
 		context := build.Default
 		context.GOOS, context.GOARCH, context.CgoEnabled, context.BuildTags = "linux", b.arch, true, strings.Fields(b.tag)
-		matches, err := context.MatchFile(filepath.Join(t.Root, f.Pkg), path.Base(f.Path))
+		context.OpenFile = func(string) (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(f.source)), nil }
+		matches, err := context.MatchFile(f.Pkg, path.Base(f.Path))
 		return err == nil && matches && b.has(f.Pkg)
 	})
 }

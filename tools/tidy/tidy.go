@@ -10,6 +10,7 @@
 package tidy
 
 import (
+	"bytes"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -21,6 +22,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // Module is the path of this module. It is different in a release.
@@ -33,7 +35,12 @@ type File struct {
 	Test bool
 	AST  *ast.File
 	Size int // lines
+
+	source []byte
 }
+
+// mentions reports whether the source has a text. It is much quicker than a walk of the syntax tree.
+func (f *File) mentions(text string) bool { return bytes.Contains(f.source, []byte(text)) }
 
 // Tree has the Go files of the module.
 type Tree struct {
@@ -41,7 +48,8 @@ type Tree struct {
 	Fset  *token.FileSet
 	Files []*File
 
-	nested []string // the folders of the modules that Load has skipped
+	nested     []string // the folders of the modules that Load has skipped
+	gitignores sync.Map // by directory
 }
 
 // Load parses every Go file below root, including tests. It skips nested modules but that of the suites,
@@ -68,12 +76,20 @@ func Load(root string) (*Tree, error) {
 		if !strings.HasSuffix(p, ".go") {
 			return nil
 		}
-		f, err := parser.ParseFile(t.Fset, p, nil, parser.ParseComments)
+		source, err := os.ReadFile(p)
+		if err != nil {
+			return err
+		}
+		isTest, mode := strings.HasSuffix(rel, "_test.go"), parser.ParseComments
+		if isTest || !isDeterministic(path.Dir(rel)) { // only Banned needs to know what a name refers to
+			mode |= parser.SkipObjectResolution
+		}
+		f, err := parser.ParseFile(t.Fset, p, source, mode)
 		if err != nil {
 			return err
 		}
 		t.Files = append(t.Files, &File{
-			Pkg: path.Dir(rel), Path: rel, AST: f, Test: strings.HasSuffix(rel, "_test.go"),
+			Pkg: path.Dir(rel), Path: rel, AST: f, Test: isTest, source: source,
 			Size: t.Fset.File(f.Pos()).LineCount(),
 		})
 		return nil
@@ -86,8 +102,7 @@ func Load(root string) (*Tree, error) {
 func (t *Tree) ignores(rel string) bool {
 	names := strings.Split(path.Clean(rel), "/")
 	for i := range names {
-		text, _ := os.ReadFile(filepath.Join(t.Root, path.Join(names[:i]...), ".gitignore"))
-		for line := range strings.Lines(string(text)) {
+		for line := range strings.Lines(t.gitignore(path.Join(names[:i]...))) {
 			pattern := strings.TrimSuffix(strings.TrimSpace(line), "/")
 			for last := i; last < len(names); last++ {
 				subject := names[last]
@@ -101,6 +116,16 @@ func (t *Tree) ignores(rel string) bool {
 		}
 	}
 	return false
+}
+
+// gitignore returns the patterns of a directory. It reads each file once.
+func (t *Tree) gitignore(dir string) string {
+	text, known := t.gitignores.Load(dir)
+	if !known {
+		data, _ := os.ReadFile(filepath.Join(t.Root, dir, ".gitignore"))
+		text, _ = t.gitignores.LoadOrStore(dir, string(data))
+	}
+	return text.(string)
 }
 
 func nestedModule(dir string) bool {

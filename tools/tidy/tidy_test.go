@@ -3,6 +3,7 @@ package tidy
 import (
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"testing"
@@ -23,8 +24,11 @@ func load(t *testing.T, root string) *Tree {
 
 const root0 = "../.."
 
-// house reads the tree once for all rules.
-var house = sync.OnceValues(func() (*Tree, error) { return Load(root0) })
+// house reads the tree once for all rules. Nearly all of its memory stays in use, so garbage collections would only cost time.
+var house = sync.OnceValues(func() (*Tree, error) {
+	debug.SetGCPercent(-1)
+	return Load(root0)
+})
 
 func ours(t *testing.T) *Tree {
 	t.Helper()
