@@ -81,7 +81,7 @@ func (h *harness) Do(n engine.NodeID, f func()) {
 const patience = time.Minute
 
 func (h *harness) Await(n engine.NodeID, cond func() bool) bool {
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(200 * time.Microsecond) {
+	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(2 * time.Millisecond) {
 		holds := false
 		if err := h.nodes[n].Do(func() { holds = cond() }); err != nil {
 			h.t.Logf("node %d: %v: %v", n, err, h.nodes[n].Wait())

@@ -7,9 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
+	"go.uber.org/goleak"
 )
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // FuzzControl sends bodies and queries to the control API of a cluster in which no fault can begin. Every response is
 // JSON, and a schedule that is accepted can be printed and read again.
@@ -23,19 +24,11 @@ func FuzzControl(f *testing.F) {
 	} {
 		f.Add(seed)
 	}
-	c, err := Start(f.Context(), Config{Brokers: 2})
+	c, err := Start(f.Context(), Config{Brokers: 2, Topics: []Topic{{Name: "t", Partitions: 2, Replicas: 2}}})
 	if err != nil {
 		f.Fatal(err)
 	}
 	f.Cleanup(c.KillAll)
-	cl, err := kgo.NewClient(kgo.SeedBrokers(c.Addrs()...))
-	if err != nil {
-		f.Fatal(err)
-	}
-	_, err = kadm.NewClient(cl).CreateTopic(f.Context(), 2, 2, nil, "t")
-	if cl.Close(); err != nil {
-		f.Fatal(err)
-	}
 	if err := c.Inject("pause 1, 2"); err != nil { // running brokers would add coverage that no input causes
 		f.Fatal(err)
 	}

@@ -6,7 +6,7 @@ built_for() { GOOS=$1 GOARCH=$2 go build -gcflags="all=$quick -N -l" -o "$scratc
 
 # The tag portable selects the code for macOS and Windows on Linux, with the rules of Windows for directories.
 step go test -tags portable ./disk/osdisk
-step go test -tags portable -run TestSeveralLogDirectories ./host/serve
+step go test -C tests -tags portable -run TestSeveralLogDirectories ./e2e/serve
 step env GOOS=windows go vet ./disk/osdisk
 step env GOOS=darwin go vet ./disk/osdisk
 step env GOARCH=arm64 go build ./sim/linux/supervisor

@@ -10,8 +10,6 @@ import (
 	"trial/sim/testkit/servetest"
 )
 
-func TestMain(m *testing.M) { servetest.Main(m) }
-
 // quick has settings with which the crash of a broker is detected quickly.
 var quick = map[string]string{"broker.session.timeout.ms": "2000", "broker.heartbeat.interval.ms": "400"}
 

@@ -109,7 +109,7 @@ func TestSeveralAdvertisedAddresses(t *testing.T) {
 func TestASecuredFileForSeveralBrokers(t *testing.T) {
 	t.Parallel()
 	cfg := serve.Config{Brokers: 3, Topics: replicated}
-	cfg.UseProperties(properties(t, strings.ReplaceAll(secure, "DIR", t.TempDir())))
+	cfg.UseProperties(properties(t, strings.ReplaceAll(securedNode, "DIR", t.TempDir())))
 	c := start(t, cfg)
 	if err := produceAs(t, c.Addrs(), "t", as("admin", "a")); err != nil {
 		t.Error(err)

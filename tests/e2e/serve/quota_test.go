@@ -25,7 +25,7 @@ func (h *throttles) OnBrokerThrottle(_ kgo.BrokerMetadata, d time.Duration, afte
 // A client that exceeds the quota of its user is told for how long, and continues afterwards.
 func TestAClientObeysTheQuotaOfItsUser(t *testing.T) {
 	t.Parallel()
-	config := strings.ReplaceAll(secure, "DIR", t.TempDir()) + "quota.window.num=2\n"
+	config := strings.ReplaceAll(securedNode, "DIR", t.TempDir()) + "quota.window.num=2\n"
 	c := start(t, serve.Config{Own: properties(t, config)})
 	admin := kadm.NewClient(client(t, c, as("admin", "a")))
 	if _, err := admin.CreateTopic(t.Context(), 1, 1, nil, "t"); err != nil {

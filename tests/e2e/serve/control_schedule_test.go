@@ -16,7 +16,6 @@ import (
 	"trial/clock"
 	"trial/engine/kafka"
 	"trial/faults"
-	"trial/host/internal/monitor"
 	"trial/host/serve"
 )
 
@@ -193,8 +192,8 @@ func TestControlOfASecuredCluster(t *testing.T) {
 	inject(t, c, "cut follower of t-0")
 	produceAll(t, cl, kgo.StringRecord("b")) // succeeds when the follower has left the ISR
 	api := c.Control(true)                   // otherwise protected records need a token
-	awaitState(t, "a smaller ISR", func() bool { return len(view[monitor.State](t, api, "view?topic=t").Topic.Chosen.ISR) == 2 })
-	if got := view[monitor.Records](t, api, "view/records?topic=t").Records; len(got) != 1 || got[0].Value.Text != "b" {
+	awaitState(t, "a smaller ISR", func() bool { return len(view[viewState](t, api, "view?topic=t").Topic.Chosen.ISR) == 2 })
+	if got := view[viewRecords](t, api, "view/records?topic=t").Records; len(got) != 1 || string(got[0].Value) != `{"text":"b","size":1}` {
 		t.Errorf("records: %+v", got)
 	}
 	if err := c.Heal(); err != nil {

@@ -15,9 +15,9 @@ import (
 	"trial/host/serve"
 )
 
-// secure is a server.properties with a listener for clients and one between nodes, both with SASL, and
+// securedNode is a server.properties with a listener for clients and one between nodes, both with SASL, and
 // an authorizer.
-const secure = `process.roles=broker,controller
+const securedNode = `process.roles=broker,controller
 node.id=1
 controller.quorum.bootstrap.servers=localhost:9093
 listeners=CLIENT://127.0.0.1:0,INTERNAL://127.0.0.1:0,CONTROLLER://127.0.0.1:0
@@ -46,7 +46,7 @@ func as(user, password string) kgo.Opt {
 // Clients log in with PLAIN and with SCRAM, and do only what access control lists allow.
 func TestClientsAuthenticateAndNeedPermissions(t *testing.T) {
 	t.Parallel()
-	c := start(t, serve.Config{Own: properties(t, strings.ReplaceAll(secure, "DIR", t.TempDir()))})
+	c := start(t, serve.Config{Own: properties(t, strings.ReplaceAll(securedNode, "DIR", t.TempDir()))})
 	admin := kadm.NewClient(client(t, c, as("admin", "a")))
 	if _, err := admin.CreateTopic(t.Context(), 1, 1, nil, "rabbits"); err != nil {
 		t.Fatal(err)
@@ -88,7 +88,7 @@ func TestErrorsOfSecurityConfigs(t *testing.T) {
 		{"metadata.authorizer.StandardAuthorizer", "Simple", "has only org.apache.kafka.metadata.authorizer.StandardAuthorizer"},
 		{"inter.broker.listener.name=INTERNAL", "inter.broker.listener.name=OTHER", "no such listener"},
 	} {
-		text := strings.Replace(strings.ReplaceAll(secure, "DIR", t.TempDir()), x.from, x.to, 1)
+		text := strings.Replace(strings.ReplaceAll(securedNode, "DIR", t.TempDir()), x.from, x.to, 1)
 		c, err := serve.Start(t.Context(), serve.Config{Own: properties(t, text)})
 		if err == nil {
 			c.KillAll()

@@ -13,8 +13,50 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/host/internal/monitor"
 	"trial/host/serve"
+)
+
+// The fields of the web page's JSON that the tests read.
+type (
+	viewState struct {
+		Brokers []struct{ State string }
+		Topics  []struct{ Health struct{ Unavailable int } }
+		Groups  []viewGroup
+		Topic   struct {
+			Page   struct{ Total int }
+			Chosen struct {
+				ID      int32
+				ISR     []int32
+				Offsets struct {
+					HW    int64
+					Stale bool
+				}
+			}
+		}
+		Group struct {
+			Summary   viewGroup
+			Positions []struct {
+				Partition int32
+				Committed *int64
+				Client    string
+				Clients   []string
+			}
+		}
+	}
+	viewGroup struct {
+		Type    string
+		Members int
+		Lag     *int64
+		Stale   bool
+	}
+	viewRecords struct {
+		Older, Newer *int64
+		Records      []struct {
+			Offset                     int64
+			Key, Value, Headers        json.RawMessage
+			Codec, Transaction, Marker string
+		}
+	}
 )
 
 // get sends a request of this machine to the control API.
@@ -61,7 +103,7 @@ func TestThePageShowsAShareGroup(t *testing.T) {
 	if err := worker.FlushAcks(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	g := view[monitor.State](t, api, "view?group=g").Group
+	g := view[viewState](t, api, "view?group=g").Group
 	text, _ := json.Marshal([]any{g.Summary.Type, g.Summary.Lag, g.Positions[0].Clients})
 	if want := `["share",2,["worker"]]`; string(text) != want {
 		t.Errorf("got %s, want %s", text, want)
@@ -86,7 +128,7 @@ func TestThePageShowsRecords(t *testing.T) {
 			}
 		}
 	}
-	all := view[monitor.Records](t, api, "view/records?topic=t").Records
+	all := view[viewRecords](t, api, "view/records?topic=t").Records
 	var got []string
 	for _, r := range all {
 		got = append(got, fmt.Sprint(r.Offset, r.Transaction, r.Marker))
@@ -98,8 +140,8 @@ func TestThePageShowsRecords(t *testing.T) {
 	if want := `[null,{"text":"","size":0},{"text":"00ff","binary":true,"size":2},null,[{"key":{"text":"","size":0},"value":{"text":"v","size":1}},{"key":{"text":"null","size":4},"value":null}]]`; string(text) != want {
 		t.Errorf("got  %s\nwant %s", text, want)
 	}
-	if r := all[2]; r.Codec != "zstd" || *r.Value != (monitor.Blob{Text: strings.Repeat("€", 85), Size: len(huge), Cut: true}) {
-		t.Errorf("the large record: %+v %+v", r, r.Value)
+	if r := all[2]; r.Codec != "zstd" || string(r.Value) != fmt.Sprintf(`{"text":%q,"size":%d,"cut":true}`, strings.Repeat("€", 85), len(huge)) {
+		t.Errorf("the large record: %s %s", r.Codec, r.Value)
 	}
 	if w := get(api, "view/bytes?topic=t&offset=2&part=value"); !bytes.Equal(w.Body.Bytes(), huge) || w.Header().Get("Content-Disposition") != "attachment; filename=t-0-2.value" {
 		t.Errorf("the download has %d bytes: %v", w.Body.Len(), w.Header())
@@ -107,7 +149,7 @@ func TestThePageShowsRecords(t *testing.T) {
 	for query, want := range map[string]string{
 		"": "5 6 7, older 5", "&before=5": "2 3 4, older 2, newer 5", "&before=2": "0 1, newer 2", "&from=1": "1 2 3, older 1, newer 4", "&from=99": ", older 8",
 	} {
-		page := view[monitor.Records](t, api, "view/records?topic=t&limit=3"+query)
+		page := view[viewRecords](t, api, "view/records?topic=t&limit=3"+query)
 		got = nil
 		for _, r := range page.Records {
 			got = append(got, fmt.Sprint(r.Offset))
@@ -148,10 +190,10 @@ func TestPagesOfACompactedLog(t *testing.T) {
 	}
 	produceAll(t, cl, records...)
 	produceAll(t, cl, kgo.KeyStringRecord("last", "v"))
-	awaitState(t, "compaction", func() bool { return len(view[monitor.Records](t, api, "view/records?topic=t").Records) == 7 })
+	awaitState(t, "compaction", func() bool { return len(view[viewRecords](t, api, "view/records?topic=t").Records) == 7 })
 	var got []int64
 	for before := new(int64(2000)); before != nil; {
-		page := view[monitor.Records](t, api, fmt.Sprint("view/records?topic=t&limit=3&before=", *before))
+		page := view[viewRecords](t, api, fmt.Sprint("view/records?topic=t&limit=3&before=", *before))
 		for _, r := range page.Records {
 			got = append(got, r.Offset)
 		}
@@ -177,7 +219,7 @@ func TestThePageShowsGroupsWhileBrokersFail(t *testing.T) {
 		}
 	}
 	describe := func() string {
-		s := view[monitor.State](t, api, "view?topic=t&group=consumer&partitions=16")
+		s := view[viewState](t, api, "view?topic=t&group=consumer&partitions=16")
 		text := fmt.Sprintf("%s %s, %d unavailable;", s.Brokers[0].State, s.Brokers[1].State, s.Topics[0].Health.Unavailable)
 		for _, g := range s.Groups {
 			text += fmt.Sprintf(" %s %d %d %v;", g.Type, g.Members, *g.Lag, g.Stale)
