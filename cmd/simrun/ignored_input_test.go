@@ -21,12 +21,3 @@ func TestReplayNamesWhatAPlanFileWroteInVain(t *testing.T) {
 		t.Errorf("exit %d:\n%s%s", code, out, errs)
 	}
 }
-
-func TestRunNamesOnlyGivenSettingsThatAreNotSimulated(t *testing.T) {
-	for set, want := range map[string]bool{"num.io.threads=4": true, "log.retention.hours=1": false} {
-		code, out, errs := simrun(t, "run", "--seeds", "1", "--for", "4s", "--set", set)
-		if key, _, _ := strings.Cut(set, "="); code != cli.ExitPass || strings.Contains(errs, key) != want {
-			t.Errorf("--set %s: exit %d:\n%s%s", set, code, out, errs)
-		}
-	}
-}

@@ -40,10 +40,11 @@ var inline = regexp.MustCompile("`simrun ([^`]+)`")
 // Commands in running text contain placeholders and cannot be run. The test checks that
 // the command and its options exist.
 func TestCommandsInSentencesExist(t *testing.T) {
+	root := newRoot()
 	for doc, text := range manual.Pages(t, "../..") {
 		for _, m := range inline.FindAllStringSubmatch(text, -1) {
 			words := strings.Fields(m[1])
-			cmd, _, err := newRoot().Find(words[:1])
+			cmd, _, err := root.Find(words[:1])
 			if err != nil || cmd.Name() != words[0] && words[0] != "completion" && !strings.HasPrefix(words[0], "-") {
 				t.Errorf("%s: `simrun %s`: there is no command %s", doc, m[1], words[0])
 				continue

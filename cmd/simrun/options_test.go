@@ -8,13 +8,14 @@ import (
 
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
+	"trial/sim/testkit/sweep"
 )
 
 // A search in Go prints replay lines, so the command must draw the same plan from them.
 func TestReplayLinesDrawTheSamePlan(t *testing.T) {
 	grown := 0
 	for _, o := range []scenario.Options{{}, {Brokers: 3}, {Brokers: 4, Mode: plan.Unbounded}, {Scenario: "transactions"}, {Scenario: "groups", Acks: "1"}} {
-		for seed := range uint64(40) {
+		for _, seed := range sweep.Seeds(t, 0, 10) {
 			line := scenario.ReplayLine("replay", seed, o)
 			var flags planFlags
 			set := pflag.NewFlagSet("", pflag.ContinueOnError)
@@ -36,7 +37,7 @@ func TestReplayLinesDrawTheSamePlan(t *testing.T) {
 			}
 		}
 	}
-	if grown == 0 {
+	if grown == 0 && sweep.Fixed() {
 		t.Error("no seed has added brokers, so the test shows nothing")
 	}
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"io"
 	"slices"
 	"strings"
@@ -14,30 +13,6 @@ import (
 	"trial/sim/cluster/scenario"
 	"trial/sim/testkit/trytest"
 )
-
-// calmLossless is a seed whose only fault is the aimed one.
-const calmLossless = " --scenario calm --for 3s --mode lossless"
-
-func TestALosslessPassStatesItsMargin(t *testing.T) {
-	code, out, errs := simrun(t, strings.Fields("run --seeds 1"+calmLossless)...)
-	trytest.Expect(t, code, trytest.Unbroken(out+errs), cli.ExitPass, "1 pass of 1", "1 faults? injected", "margin: .* at least [23] brokers")
-}
-
-func TestReplayOfALosslessSeedHasTheAimedFault(t *testing.T) {
-	code, out, errs := simrun(t, strings.Fields("run --seeds 1 --json --acks 1"+calmLossless)...)
-	var got seedJSON
-	if err := json.Unmarshal([]byte(out), &got); err != nil {
-		t.Fatal(err, errs)
-	}
-	if code != cli.ExitFail || got.Blackouts != 1 || got.Margin != 1 || len(got.Unsafe) != 1 || got.Unsafe[0].Fix != "acks=all" {
-		t.Errorf("exit %d: %s", code, out)
-	}
-	code, out, _ = simrun(t, strings.Fields("replay 1 --acks 1"+calmLossless)...)
-	trytest.Expect(t, code, out, cli.ExitFail, `^fail: rule LOSS`, `\ds  n\d lost power`, got.Hash, "unsafe: acks=1")
-	if strings.Count(out, "rule LOSS") != 1 || strings.Contains(out, "checked nothing") {
-		t.Errorf("want the verdict once, and no list of rules:\n%s", out)
-	}
-}
 
 func TestManyFailedSeedsTakeFewLines(t *testing.T) {
 	var out strings.Builder
@@ -85,9 +60,4 @@ func TestAnAllowedLossShowsItsSeedAndTheModeThatFailsIt(t *testing.T) {
 	got := summaryOf(false, run.Result{}, run.Result{Losses: []run.LossLine{{Case: checks.CaseAcksOne, Lost: 3}, {Case: checks.CaseUncleanElection, Lost: 2}},
 		Allowed: []checks.Allowed{{Case: checks.CaseMissingMarker, What: "delivered although aborted", Count: 8}}})
 	trytest.Expect(t, 0, got, 0, "2 records lost by an unclean", "replay 0x1", "--mode lossless: 3 records lost by acks=1", "reproduced by Trial: 8 records")
-}
-
-func TestLostRecordsWithoutAcksAreNotCalledAcknowledged(t *testing.T) {
-	code, out, errs := simrun(t, strings.Fields("replay 1 --scenario core --mode lossless --acks 0 -v")...)
-	trytest.Expect(t, code, trytest.Unbroken(out+errs), cli.ExitFail, `rule LOSS records lost at \S+ \d+ records? (is|are) lost`)
 }

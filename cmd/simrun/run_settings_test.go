@@ -7,17 +7,15 @@ import (
 
 	"trial/checks"
 	"trial/engine"
-	"trial/internal/cli"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
-	"trial/sim/testkit/trytest"
 )
 
 func TestASettingThatStallsClientsIsAUsageError(t *testing.T) {
 	t.Parallel()
 	set := []plan.Setting{{Key: "num.io.threads", Value: "8"}, {Key: "max.message.bytes", Value: "10"}}
-	err := checkOptions(1, 1, scenario.Options{Scenario: plan.Core, Set: set})
+	err := checkOptions(1, 1, scenario.Options{Scenario: "light", Set: set})
 	if err == nil || !strings.Contains(err.Error(), "of max.message.bytes,") || !strings.Contains(err.Error(), "MESSAGE_TOO_LARGE") {
 		t.Errorf("got %v, want only the setting at fault, with the brokers' error", err)
 	}
@@ -28,7 +26,7 @@ func TestAStalledSeedBlamesOnlySettingsThatCannotWork(t *testing.T) {
 	for s, isBlamed := range map[plan.Setting]bool{
 		{Key: "offsets.commit.timeout.ms", Value: "1"}: true, {Key: "max.message.bytes", Value: "10"}: true, {Key: "offsets.commit.timeout.ms", Value: "4000"}: false,
 	} {
-		o := scenario.Options{Scenario: plan.Core, Set: []plan.Setting{s}}
+		o := scenario.Options{Scenario: "light", Set: []plan.Setting{s}}
 		p, err := scenario.Draw(3, o)
 		if err != nil {
 			t.Fatal(err)
@@ -48,12 +46,5 @@ func TestRequestsAboveTheSocketLimitAreAUsageError(t *testing.T) {
 	}
 	if err := checkRequestSizes(p); !errors.Is(err, engine.ErrFrameSize) || !strings.Contains(err.Error(), "Produce") {
 		t.Errorf("got %v", err)
-	}
-}
-
-func TestReplayAndHuntBlameASettingThatStalls(t *testing.T) {
-	for _, command := range []string{"replay 1 --scenario light --for 2s", "hunt --seeds 1 --scenario light --virtual 2s"} {
-		code, out, errs := simrun(t, strings.Fields(command+" --set max.message.bytes=10")...)
-		trytest.Expect(t, code, trytest.Unbroken(out+errs), cli.ExitUsage, "max.message.bytes")
 	}
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -30,16 +29,6 @@ func TestHelpHasEightyColumns(t *testing.T) {
 		}
 	}
 	walk(newRoot())
-}
-
-func TestReportsHaveEightyColumns(t *testing.T) {
-	for _, args := range []string{"scenarios", "replay 2 --for 3s", "run --seeds 1 --first-seed 2 --for 3s", "rum",
-		"delivery --seeds 1 --only auto-commit-async/power"} {
-		_, out, errs := simrun(t, strings.Fields(args)...)
-		if l := trytest.TooWide(out + errs); l != "" || out+errs == "" {
-			t.Errorf("simrun %s: %q", args, l)
-		}
-	}
 }
 
 // A plan with broken lines must be the same plan, because users copy it from the terminal.

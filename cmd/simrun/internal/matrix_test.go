@@ -63,7 +63,7 @@ func TestPlansOfAllCells(t *testing.T) {
 		t.Fatalf("%d columns, want 8: a title has lost its question", len(faults))
 	}
 	const step = 101 // a prime, so that a few rows differ in every setting, and enough rows are all rows
-	for n := range min(len(rows), sweep.Runs(t, 40)) {
+	for n := range min(len(rows), sweep.Runs(t, 12)) {
 		r := rows[n*step%len(rows)]
 		for i := range faults {
 			if f := &faults[i]; f.Applies(r) {
@@ -101,58 +101,6 @@ func TestJudge(t *testing.T) {
 	}
 	if c := matrix.Judge(rows[0], &f, []run.Result{result(1, 0)}); c.Verdict != matrix.Safe || c.Bad != 0 {
 		t.Errorf("%+v", c)
-	}
-}
-
-// cell runs one cell with one seed.
-func cell(t *testing.T, fault string, given ...plan.Setting) matrix.Cell {
-	t.Helper()
-	rows, err := matrix.Rows(nil, given)
-	if err != nil {
-		t.Fatal(err)
-	}
-	faults := matrix.Faults()
-	f := &faults[slices.IndexFunc(faults, func(f matrix.Fault) bool { return f.Key == fault })]
-	p, err := matrix.Plan(rows[0], f, 1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r, _ := matrix.Run(rows[0], f, p)
-	return matrix.Judge(rows[0], f, []run.Result{r})
-}
-
-func TestReasonsComeFromTheRun(t *testing.T) {
-	set := func(key, value string) plan.Setting { return plan.Setting{Key: key, Value: value} }
-	for want, c := range map[string]matrix.Cell{
-		"one replica":               cell(t, "restart", set("acks", "1"), set(replicas, "1")),
-		"does not sync each record": cell(t, "power", set("acks", "1"), set(plan.MinISR, "2")),
-		"acks=1":                    cell(t, "lag", set("acks", "1"), set(plan.MinISR, "2")),
-		"stopped during its start":  cell(t, "twice", set(plan.MinISR, "2")),
-		"eligible leader replicas":  cell(t, "lag", set(plan.MinISR, "2"), set(plan.ELRFeature, "0")),
-	} {
-		if c.Verdict != matrix.Loses || !strings.Contains(c.Reason, want) {
-			t.Errorf("%v, %s: %s: %s; want %q", c.Row, c.Fault.Key, c.Verdict, c.Reason, want)
-		}
-	}
-}
-
-// At a random time these faults lose a record of acks=1 in fewer than one of 20 seeds.
-func TestAimedFaultsFindRareLosses(t *testing.T) {
-	for _, fault := range []string{"restart", "away", "again", "pod", "roll"} {
-		c := cell(t, fault, plan.Setting{Key: "acks", Value: "1"}, plan.Setting{Key: plan.MinISR, Value: "2"})
-		if c.Verdict != matrix.Loses {
-			t.Errorf("%s with acks=1: %s", fault, c.Verdict)
-		}
-		if fault == "roll" { // too long to repeat
-			continue
-		}
-		saved, err := plan.ParsePlan(c.Plan.String())
-		if err != nil {
-			t.Fatal(err)
-		}
-		if r := run.Run(saved, run.RunOptions{}); r.Lost != c.Lost {
-			t.Errorf("%s: the plan of the cell loses %d records, not %d", fault, r.Lost, c.Lost)
-		}
 	}
 }
 

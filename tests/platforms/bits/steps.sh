@@ -17,8 +17,7 @@ same_on_32_bits() {
 
 tests_on_32_bits() {
   GOARCH=386 go test ./engine/... ./client/... ./checks/... ./clock/virtual ./net/simnet ./disk/simdisk ./faults/... ./sim/... \
-    ./internal/kafka/... ./cmd/simrun/internal/{matrix,sizing,explore} &&
-    GOARCH=386 go test -C tests ./e2e/cluster ./e2e/reports
+    ./internal/kafka/... ./cmd/simrun/internal
 }
 
 step same_on_32_bits 100

@@ -51,6 +51,9 @@ type Options struct {
 
 	Log      io.Writer                          // for slow steps, such as downloads
 	Progress func(done, total int, next string) // called before each measurement
+
+	// BeforeRead, unless it is nil, may change what the readers expect. It lets tests show that they notice.
+	BeforeRead func(*Ledger)
 }
 
 // DefaultOptions returns the defaults of simrun bench.

@@ -54,7 +54,7 @@ func (m *measurement) openConsumer(index int, then func(c *consumer, r *client.R
 func (c *consumer) start() error {
 	return c.pool.Do(func(clock.Instant) {
 		for _, p := range c.partitions {
-			c.c.Assign(c.m.topic, p, c.m.ledger.first[p])
+			c.c.Assign(c.m.topic, p, c.m.ledger.First[p])
 		}
 	})
 }
@@ -108,6 +108,7 @@ func (m *measurement) consume() error {
 
 // readAgain lets the consumers read the topic for the length of the measurement. At the end of a partition they begin again.
 func (m *measurement) readAgain() error {
+	m.beforeRead()
 	ends := make([]int64, m.partitions)
 	for p := range m.partitions {
 		ends[p] = m.ledger.end(p)
@@ -117,7 +118,7 @@ func (m *measurement) readAgain() error {
 			if err := c.verifier.complete(p); err != nil {
 				m.fail(err)
 			}
-			c.c.Seek(m.topic, p, m.ledger.first[p])
+			c.c.Seek(m.topic, p, m.ledger.First[p])
 		}
 	}
 	var all []*consumer

@@ -28,7 +28,7 @@ type measurement struct {
 	partitions int32
 	replicas   int
 	leaders    map[int32][]int32 // the partitions of each broker
-	ledger     *ledger
+	ledger     *Ledger
 	pools      []*clients.Pool
 
 	began  time.Time
@@ -71,6 +71,12 @@ func (m *measurement) explain(err error) error {
 		return fmt.Errorf("%w: %w", cause, err)
 	default:
 		return cause
+	}
+}
+
+func (m *measurement) beforeRead() {
+	if m.o.BeforeRead != nil {
+		m.o.BeforeRead(m.ledger)
 	}
 }
 

@@ -107,7 +107,7 @@ type fetcher struct {
 }
 
 func (f *fetcher) start() error {
-	f.next, f.ended = append([]int64(nil), f.m.ledger.first...), make(chan struct{}, len(f.m.leaders))
+	f.next, f.ended = append([]int64(nil), f.m.ledger.First...), make(chan struct{}, len(f.m.leaders))
 	return f.pool.Do(func(clock.Instant) {
 		for broker := range f.m.leaders {
 			f.fetch(broker)
@@ -180,13 +180,14 @@ func (f *fetcher) read(partition int32, data []byte) error {
 	}
 	again, err := f.onEnd(partition)
 	if again {
-		f.next[partition] = f.m.ledger.first[partition]
+		f.next[partition] = f.m.ledger.First[partition]
 	}
 	return err
 }
 
 // verifyAll reads the topic once and verifies each record. It returns the CRCs of the batches by partition.
 func (m *measurement) verifyAll() (crcs [][]uint32, err error) {
+	m.beforeRead()
 	f := &fetcher{m: m}
 	if f.pool, f.c, err = m.openRaw(); err != nil {
 		return nil, err
@@ -202,7 +203,7 @@ func (m *measurement) verifyAll() (crcs [][]uint32, err error) {
 		}
 		var r record.Record
 		for it, more := b.Walk(records), true; more && err == nil; {
-			if more, err = it.Next(&r); more && r.Offset >= m.ledger.first[partition] {
+			if more, err = it.Next(&r); more && r.Offset >= m.ledger.First[partition] {
 				if _, err := v.check(partition, r.Offset, r.Key, r.Value); err != nil {
 					return err
 				}

@@ -58,14 +58,14 @@ func (s *Saved) coordinatorTopics() (list []Topic, hidden []string) {
 }
 
 // allowances returns those that allow no loss of committed records.
-func (s *Saved) allowances(seen signs) checks.Allowances {
+func (s *Saved) allowances(seen Signs) checks.Allowances {
 	a := checks.Allowances{
 		Topics: map[history.TopicID]checks.KnownTopic{}, Partitions: map[checks.Part]checks.KnownPartition{}, ShortSnapshots: true,
 		ClockSkew: 24 * clock.Hour,                          // the clocks of the brokers are unknown
 		Faults:    []checks.FaultEvent{{Kind: checks.Slow}}, // so are the faults, and their end
 	}
 	if seen.any {
-		a.Faults = append(a.Faults, checks.FaultEvent{Kind: checks.Kill, Seq: s.history.Len()})
+		a.Faults = append(a.Faults, checks.FaultEvent{Kind: checks.Kill, Seq: s.History.Len()})
 	}
 	internal, _ := s.coordinatorTopics()
 	for _, t := range slices.Concat(s.Topics, internal) {
@@ -96,7 +96,7 @@ type excuse struct {
 }
 
 // excuses returns those that the configs and the observations permit. lost means that committed records are missing.
-func (s *Saved) excuses(seen signs, lost bool, violations []checks.Violation) (list []excuse) {
+func (s *Saved) excuses(seen Signs, lost bool, violations []checks.Violation) (list []excuse) {
 	if !seen.any {
 		return nil
 	}
@@ -118,7 +118,7 @@ func (s *Saved) excuses(seen signs, lost bool, violations []checks.Violation) (l
 			}
 		}})
 	}
-	if reused := seen.reusedGenerations(s.history, violations); reused != nil {
+	if reused := seen.ReusedGenerations(s.History, violations); reused != nil {
 		list = append(list, excuse{"Kafka can reuse a classic group's generation id if the coordinator fails over twice in quick succession, and this run saw leader changes.", func(a *checks.Allowances) {
 			a.Weaknesses = append(a.Weaknesses, reused...)
 		}})
@@ -126,9 +126,9 @@ func (s *Saved) excuses(seen signs, lost bool, violations []checks.Violation) (l
 	return list
 }
 
-// reusedGenerations returns the generations that the groups with violations may have lost. One failover must precede such a
+// ReusedGenerations returns the generations that the groups with violations may have lost. One failover must precede such a
 // generation, and another must follow it. The metadata shows both late, and only in the partitions of the check.
-func (s signs) reusedGenerations(h *history.History, violations []checks.Violation) (list []checks.Weakness) {
+func (s Signs) ReusedGenerations(h *history.History, violations []checks.Violation) (list []checks.Weakness) {
 	const uncommitted = clock.Minute // longer than a follower stays in the ISR without fetching
 	for _, v := range violations {
 		if v.Seq < 0 || !weakness.ReusedGeneration.Excuses(v.Rule) {
@@ -161,7 +161,7 @@ func lossIn(name string, topics ...Topic) excuse {
 	}}
 }
 
-func (s *Saved) assumptions(seen signs) []report.Assumption {
+func (s *Saved) assumptions(seen Signs) []report.Assumption {
 	t := &s.Topics[0]
 	list := []report.Assumption{{ID: "alone", Text: "Nobody else wrote to the topics and groups of the check, changed their configs, or forced an unclean election."}}
 	if t.weakness() == "" {

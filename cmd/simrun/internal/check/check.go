@@ -51,8 +51,8 @@ type Options struct {
 	Say      func(text string)
 	Progress func(after time.Duration, acked int64)
 
-	caps   []client.VersionCap // lets tests imitate old brokers
-	enough <-chan struct{}     // lets tests end the workloads without the haste of an interrupt
+	MaxVersions []client.VersionCap // lets tests imitate old brokers
+	Enough      <-chan struct{}     // lets tests end the workloads without the haste of an interrupt
 }
 
 const (
@@ -126,20 +126,20 @@ func Run(ctx context.Context, o Options) (r *Report, leftovers []string, err err
 	var id [4]byte
 	rand.Read(id[:])
 	s := &session{Options: o, saved: &Saved{
-		Format: format, ID: hex.EncodeToString(id[:]), Started: time.Now().UTC(), Bootstrap: o.Bootstrap, Acks: o.Acks, history: &history.History{Unabridged: true},
+		Format: format, ID: hex.EncodeToString(id[:]), Started: time.Now().UTC(), Bootstrap: o.Bootstrap, Acks: o.Acks, History: &history.History{Unabridged: true},
 	}}
 	s.stopping, s.reading, s.ending = outlast(ctx, lastStop), outlast(ctx, lastRead), outlast(ctx, lastEnd)
 	s.saved.Prefix = o.Prefix + s.saved.ID + "-"
-	history.Pack(s.saved.history, 1<<14)
-	s.saved.history.Watch = s.tally.add
+	history.Pack(s.saved.History, 1<<14)
+	s.saved.History.Watch = s.tally.add
 	if err := writable(o.Artifacts); err != nil {
 		return nil, nil, input.Errorf("--artifacts: %v", err)
 	}
-	if s.pool, err = clients.Start(o.Bootstrap, o.Properties, s.saved.history); err != nil {
+	if s.pool, err = clients.Start(o.Bootstrap, o.Properties, s.saved.History); err != nil {
 		return nil, nil, err
 	}
 	defer s.pool.Close()
-	s.pool.Run.MaxVersions = o.caps
+	s.pool.Run.MaxVersions = o.MaxVersions
 	err = s.run(ctx)
 	var cleaning sync.WaitGroup
 	cleaning.Go(func() { leftovers = s.cleanUp() }) // a long history must not delay that
@@ -225,7 +225,7 @@ func (s *session) load(ctx context.Context) error {
 		s.Progress(time.Since(begun), acked)
 		select {
 		case <-tick:
-		case <-s.enough:
+		case <-s.Enough:
 			return nil
 		case <-end:
 			return nil

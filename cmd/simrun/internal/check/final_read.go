@@ -140,7 +140,7 @@ func (s *Saved) finalRead() *finalRead {
 		}
 	}
 	open, offsets := map[int64]history.Event{}, map[int64][]history.Event{} // by operation, and by transaction
-	for e := range s.history.All() {
+	for e := range s.History.All() {
 		switch ok := e.Outcome == history.OK; e.Kind {
 		case history.SendInvoked, history.ListInvoked, history.CommitInvoked:
 			open[e.Op] = *e
@@ -166,7 +166,7 @@ func (s *Saved) finalRead() *finalRead {
 			p.known = max(p.known, e.Query)
 		case history.Dumped, history.DumpEnd, history.CommittedDumpEnd, history.GroupOffset:
 			if e.Client == f.client {
-				f.part(partOf(e)).read(*e, 16*s.history.Len()+1<<20)
+				f.part(partOf(e)).read(*e, 16*s.History.Len()+1<<20)
 			}
 		}
 	}

@@ -18,7 +18,7 @@ import (
 // Judge checks the history, and writes its timeline below artifacts. file is where the history is saved, or "". An error
 // concerns only the timeline.
 func (s *Saved) Judge(file, artifacts string) (r *Report, err error) {
-	seen, final := s.signs(), s.finalRead()
+	seen, final := s.Signs(), s.finalRead()
 	doubt := cmp.Or(s.Unreachable, final.doubt)
 	h := s.checked(final.client, doubt == "")
 	fates := s.fates(h, final, doubt == "")
@@ -45,14 +45,14 @@ func (s *Saved) Judge(file, artifacts string) (r *Report, err error) {
 		r.Verdict, r.Reason = None, idle
 	}
 	r.LeftOut = append(slices.Clone(s.LeftOut), s.uncheckedRules(result)...)
-	charts := s.charts(fates, r)
+	charts := s.Charts(fates, r)
 	r.Timeline, err = s.create(artifacts, "timeline.html", func(w io.Writer) error {
 		o := &timeline.Outside{
 			Title: "simrun check of " + strings.Join(s.Bootstrap, ",") + ", " + s.Started.Format("2006-01-02 15:04:05 MST"), Report: r.Text(),
 			Headline: strings.ToUpper(r.Reason[:1]) + r.Reason[1:] + ".",
 			Verdict:  string(r.Verdict),
 			Tone:     map[Verdict]string{Pass: "kept", Loses: "allowed", Fail: "broken", None: "open"}[r.Verdict],
-			History:  h, Topics: map[history.TopicID]string{}, Brokers: s.Listed, Leaders: s.Leaders, Outages: s.Outages, Lost: fates.lost, Charts: charts,
+			History:  h, Topics: map[history.TopicID]string{}, Brokers: s.Listed, Leaders: s.Leaders, Outages: s.Outages, Lost: fates.Missing, Charts: charts,
 			Clients: xslices.Filter(s.Clients, func(c timeline.Client) bool { return c.Name != probeName && c.Name != readerName && c.Role != "lister" }),
 		}
 		if r.Verdict == Fail {
@@ -68,7 +68,7 @@ func (s *Saved) Judge(file, artifacts string) (r *Report, err error) {
 
 // checked returns the history for the checkers, without the final reads that may be out of date.
 func (s *Saved) checked(reader int32, counts bool) *history.History {
-	return s.history.Edited(func(e *history.Event) {
+	return s.History.Edited(func(e *history.Event) {
 		switch e.Kind {
 		case history.Dumped, history.DumpEnd, history.CommittedDump, history.CommittedDumpEnd, history.GroupOffset:
 			if !counts || e.Client != reader {

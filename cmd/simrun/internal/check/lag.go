@@ -11,30 +11,31 @@ import (
 	"trial/sim/report/timeline"
 )
 
-// fates is what became of the acknowledged records.
-type fates struct {
+// Fates is what became of the acknowledged records.
+type Fates struct {
 	Counts
-	lost          map[history.RecordID]bool
+	Missing       map[history.RecordID]bool
 	committedLost bool                                         // a missing record had acks=all, or was delivered
-	acks          []ack                                        // of the plain producers, in order
-	read          map[int32]map[history.RecordID]clock.Instant // by group, 0 for the plain consumer: the first delivery
+	Acks          []Ack                                        // of the plain producers, in order
+	Read          map[int32]map[history.RecordID]clock.Instant // by group, 0 for the plain consumer: the first delivery
 }
 
-type ack struct {
-	at clock.Instant
-	id history.RecordID
+// Ack is the acknowledgement of a record.
+type Ack struct {
+	At clock.Instant
+	ID history.RecordID
 }
 
 // fates compares the acknowledgements with the final read, if that counts.
-func (s *Saved) fates(h *history.History, final *finalRead, counts bool) *fates {
-	f := &fates{lost: map[history.RecordID]bool{}, read: map[int32]map[history.RecordID]clock.Instant{}}
+func (s *Saved) fates(h *history.History, final *finalRead, counts bool) *Fates {
+	f := &Fates{Missing: map[history.RecordID]bool{}, Read: map[int32]map[history.RecordID]clock.Instant{}}
 	readers := map[int32]map[history.RecordID]clock.Instant{} // by client
 	for _, c := range s.Clients {
 		if c.Name == consumerName || c.Group != 0 {
-			if f.read[c.Group] == nil {
-				f.read[c.Group] = map[history.RecordID]clock.Instant{}
+			if f.Read[c.Group] == nil {
+				f.Read[c.Group] = map[history.RecordID]clock.Instant{}
 			}
-			readers[c.ID] = f.read[c.Group]
+			readers[c.ID] = f.Read[c.Group]
 		}
 	}
 	missing := func(k checks.Part, offset int64, id history.RecordID) bool {
@@ -52,10 +53,10 @@ func (s *Saved) fates(h *history.History, final *finalRead, counts bool) *fates 
 				continue
 			}
 			if f.Acked++; missing(partOf(&sent), e.Offset, sent.Record) {
-				f.lost[sent.Record], f.committedLost = true, f.committedLost || sent.Acks == -1
+				f.Missing[sent.Record], f.committedLost = true, f.committedLost || sent.Acks == -1
 			}
 			if sent.Topic == history.TopicID(s.Topics[0].ID) {
-				f.acks = append(f.acks, ack{e.At, sent.Record})
+				f.Acks = append(f.Acks, Ack{e.At, sent.Record})
 			}
 		case history.Delivered:
 			f.committedLost = f.committedLost || e.Bad == "" && missing(partOf(e), e.Offset, e.Record)
@@ -72,18 +73,18 @@ func (s *Saved) fates(h *history.History, final *finalRead, counts bool) *fates 
 			}
 		}
 	}
-	f.Lost = int64(len(f.lost))
+	f.Lost = int64(len(f.Missing))
 	return f
 }
 
 // idleReader returns why a pass would be empty: a reader has got none of the records of the run, although it had time.
-func (s *Saved) idleReader(f *fates) string {
-	first := slices.IndexFunc(f.acks, func(a ack) bool { return a.at >= s.Began })
-	if first < 0 || s.Stopped.Sub(f.acks[first].at) < 10*clock.Second {
+func (s *Saved) idleReader(f *Fates) string {
+	first := slices.IndexFunc(f.Acks, func(a Ack) bool { return a.At >= s.Began })
+	if first < 0 || s.Stopped.Sub(f.Acks[first].At) < 10*clock.Second {
 		return ""
 	}
-	for _, group := range slices.Sorted(maps.Keys(f.read)) {
-		if !slices.ContainsFunc(f.acks[first:], func(a ack) bool { return f.read[group][a.id] != 0 }) {
+	for _, group := range slices.Sorted(maps.Keys(f.Read)) {
+		if !slices.ContainsFunc(f.Acks[first:], func(a Ack) bool { return f.Read[group][a.ID] != 0 }) {
 			return fmt.Sprintf("the reader %s has got no record while the workloads ran", readerOf(group))
 		}
 	}
@@ -100,26 +101,26 @@ func readerOf(group int32) string {
 // mostSamples limits the values of a chart.
 const mostSamples = 2000
 
-// charts returns for each reader of the plain records how many acknowledged ones it had not got, and the age of the oldest of
+// Charts returns for each reader of the plain records how many acknowledged ones it had not got, and the age of the oldest of
 // them. A lost record that nobody got stays unread, but causes no lag. It also sets the longest times of the report.
-func (s *Saved) charts(f *fates, r *Report) []timeline.Chart {
+func (s *Saved) Charts(f *Fates, r *Report) []timeline.Chart {
 	step := max(clock.Duration(s.Stopped)/mostSamples, 50*clock.Millisecond)
 	n := int(clock.Duration(s.Stopped)/step) + 1
 	sample := func(t clock.Instant) int { return int(min(clock.Duration(t-1)/step+1, clock.Duration(n))) } // the first at or after t
 	var unread, lags []timeline.Chart
-	for _, group := range slices.Sorted(maps.Keys(f.read)) {
+	for _, group := range slices.Sorted(maps.Keys(f.Read)) {
 		count, lag, filled := make([]int64, n+1), make([]int64, n), 0
-		for _, a := range f.acks {
-			read, got := f.read[group][a.id]
+		for _, a := range f.Acks {
+			read, got := f.Read[group][a.ID]
 			if !got {
 				read = clock.Never
 			}
-			from, to := sample(a.at), sample(max(read, a.at))
+			from, to := sample(a.At), sample(max(read, a.At))
 			count[from]++
 			count[to]--
-			for i := max(from, filled); i < to && (got || !f.lost[a.id]); i++ {
+			for i := max(from, filled); i < to && (got || !f.Missing[a.ID]); i++ {
 				at := clock.Instant(step) * clock.Instant(i)
-				lag[i], filled = int64(at.Sub(a.at)/clock.Microsecond), i+1
+				lag[i], filled = int64(at.Sub(a.At)/clock.Microsecond), i+1
 				if at >= s.Began {
 					r.LongestLagMs = max(r.LongestLagMs, lag[i]/1000)
 				}
@@ -133,8 +134,8 @@ func (s *Saved) charts(f *fates, r *Report) []timeline.Chart {
 		lags = append(lags, timeline.Chart{Title: "Lag", Name: name, Unit: "time", Step: int64(step / clock.Microsecond), Values: lag})
 	}
 	last := s.Began
-	for _, a := range append(f.acks, ack{at: s.Stopped}) {
-		if at := min(a.at, s.Stopped); at > last {
+	for _, a := range append(f.Acks, Ack{At: s.Stopped}) {
+		if at := min(a.At, s.Stopped); at > last {
 			r.LongestSilenceMs, last = max(r.LongestSilenceMs, at.Sub(last).Ms()), at
 		}
 	}

@@ -50,7 +50,7 @@ func (s *session) connect(ctx context.Context) error {
 	}
 	m := found.Metadata
 	s.admin, s.versions = found.Caller, found.Versions
-	for _, c := range s.caps {
+	for _, c := range s.MaxVersions {
 		s.versions[kmsg.Key(c.Key)] = min(s.versions[kmsg.Key(c.Key)], c.Max)
 	}
 	if s.saved.Cluster, s.saved.Brokers = "without an id", len(m.Brokers); m.ClusterID != nil {

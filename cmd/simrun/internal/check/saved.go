@@ -51,7 +51,7 @@ type Saved struct {
 	Unreachable string        `json:"unreachable,omitempty"`
 	Events      int64         `json:"events"`
 
-	history *history.History
+	History *history.History `json:"-"`
 }
 
 // Observed is what the metadata has shown.
@@ -119,14 +119,14 @@ func (s *Saved) create(artifacts, name string, write func(io.Writer) error) (str
 }
 
 func (s *Saved) write(artifacts string) (path string, err error) {
-	s.Events = s.history.Len()
+	s.Events = s.History.Len()
 	return s.create(artifacts, "history.jsonl.gz", func(w io.Writer) error {
 		packed, _ := gzip.NewWriterLevel(w, gzip.BestSpeed) // the level is valid
 		out := json.NewEncoder(packed)
 		if err := out.Encode(s); err != nil {
 			return err
 		}
-		for e := range s.history.All() {
+		for e := range s.History.All() {
 			if err := out.Encode(&savedEvent{kindNames[e.Kind], topicID(e.Topic), eventFields(*e)}); err != nil {
 				return err
 			}
@@ -174,7 +174,7 @@ func read(file *bufio.Reader) (s *Saved, err error) {
 		}
 		return err
 	}
-	s = &Saved{history: &history.History{}}
+	s = &Saved{History: &history.History{}}
 	if err = decode(s); errors.Is(err, errLongLine) {
 		return nil, err
 	} else if s.Format > format {
@@ -183,22 +183,22 @@ func read(file *bufio.Reader) (s *Saved, err error) {
 		return nil, errors.New("it is not a history saved by simrun check, such as simrun-check/ID/history.jsonl.gz, " +
 			"or it is neither UTF-8 nor UTF-16 with a byte order mark")
 	}
-	history.Pack(s.history, 1<<14)
+	history.Pack(s.History, 1<<14)
 	for last := clock.Instant(0); ; {
 		var line savedEvent
-		if err := decode(&line); err == io.EOF && s.history.Len() == s.Events {
+		if err := decode(&line); err == io.EOF && s.History.Len() == s.Events {
 			return s, nil
 		} else if err != nil {
-			return nil, fmt.Errorf("it is damaged after %d of %d events: %w", s.history.Len(), s.Events, err)
+			return nil, fmt.Errorf("it is damaged after %d of %d events: %w", s.History.Len(), s.Events, err)
 		}
 		e := history.Event(line.eventFields)
 		e.Topic = history.TopicID(line.Topic)
 		kind := slices.Index(kindNames[:], line.Kind)
-		if e.Kind = history.Kind(kind); kind < 1 || line.Kind == "" || e.At < last || !plausibleEvent(&e, s.history.Len()) {
-			return nil, fmt.Errorf("event %d is damaged", s.history.Len())
+		if e.Kind = history.Kind(kind); kind < 1 || line.Kind == "" || e.At < last || !plausibleEvent(&e, s.History.Len()) {
+			return nil, fmt.Errorf("event %d is damaged", s.History.Len())
 		}
 		last = e.At
-		s.history.Add(e)
+		s.History.Add(e)
 	}
 }
 

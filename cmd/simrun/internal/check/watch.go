@@ -90,16 +90,17 @@ func (w *watcher) note(now clock.Instant, m *kmsg.MetadataResponse) {
 	}
 }
 
-// signs is what the metadata has shown of faults.
-type signs struct {
+// Signs is what the metadata has shown of faults.
+type Signs struct {
 	any        bool
 	elections  int             // changes of the leader of a partition
 	failovers  []clock.Instant // when those were seen; one fault changes several leaders at once
 	leaderless bool            // a partition may have been without a leader
 }
 
-func (o *Observed) signs() signs {
-	s := signs{any: len(o.Outages) > 0 || len(o.Listed) > 1}
+// Signs looks for faults in the metadata.
+func (o *Observed) Signs() Signs {
+	s := Signs{any: len(o.Outages) > 0 || len(o.Listed) > 1}
 	last := map[partName]timeline.Leader{}
 	for _, l := range o.Leaders {
 		key := partName{l.Topic, l.Partition}

@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -133,10 +134,24 @@ func isBesideShard(path string) bool {
 // maxLine has room for two plans.
 const maxLine = 4 * plan.MaxBytes
 
+// splitLongLines is bufio.ScanLines in linear time. That function searches a long line from its start after each read.
+func splitLongLines() bufio.SplitFunc {
+	searched := 0
+	return func(data []byte, atEOF bool) (int, []byte, error) {
+		if !atEOF && bytes.IndexByte(data[searched:], '\n') < 0 {
+			searched = len(data)
+			return 0, nil, nil
+		}
+		searched = 0
+		return bufio.ScanLines(data, atEOF)
+	}
+}
+
 // lines reads one output. A part that was killed may have ended in the middle of a line.
 func (c *collector) lines(r io.Reader) error {
 	lines := bufio.NewScanner(textfile.NewReader(r))
 	lines.Buffer(nil, maxLine)
+	lines.Split(splitLongLines())
 	for n := 1; lines.Scan(); n++ {
 		line, before := lines.Text(), c.objects
 		c.line(line)

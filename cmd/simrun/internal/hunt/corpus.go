@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"trial/cmd/simrun/internal/explore"
@@ -235,19 +236,24 @@ func (c *corpusFiles) readIndex() index {
 	return x
 }
 
-// buildID identifies the program and the options that change runs.
-func buildID(o *explore.Options) string {
+// programSum is the checksum of this program. One that cannot be read has the id of its options.
+var programSum = sync.OnceValue(func() []byte {
 	h := sha256.New()
 	if name, err := os.Executable(); err == nil {
 		if f, err := os.Open(name); err == nil {
-			_, _ = io.Copy(h, f) // a program that cannot be read has the id of its options
+			_, _ = io.Copy(h, f)
 			_ = f.Close()
 		}
 	}
+	return h.Sum(nil)
+})
+
+// buildID identifies the program and the options that change runs.
+func buildID(o *explore.Options) string {
 	draw := o.Draw
 	draw.Engine = nil // each has a directory of its own
-	fmt.Fprintf(h, "%+v", draw)
-	return hex.EncodeToString(h.Sum(nil)[:8])
+	sum := sha256.Sum256(fmt.Appendf(nil, "%x %+v", programSum(), draw))
+	return hex.EncodeToString(sum[:8])
 }
 
 func hashName(text string) string {

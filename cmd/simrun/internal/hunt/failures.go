@@ -180,8 +180,8 @@ func (h *Hunt) kindOf(r *run.Result) (kind, weakness string) {
 	return explore.FailureKind(r) + remark(weakness), weakness
 }
 
-// unshrunk returns the number of new failures that wait for shrinking, without known weaknesses. The hunt reserves time for them.
-func (h *Hunt) unshrunk() int {
+// Unshrunk returns the number of new failures that wait for shrinking, without known weaknesses. The hunt reserves time for them.
+func (h *Hunt) Unshrunk() int {
 	return xslices.Count(h.Failures, func(f *Failure) bool { return !f.Known && f.Weakness == "" && f.Shrunk == nil })
 }
 
@@ -208,7 +208,7 @@ func (h *Hunt) shrink(ctx context.Context) {
 		ctx, cancel = context.WithDeadline(ctx, h.end)
 		defer cancel()
 	}
-	share := time.Until(h.end) * time.Duration(parallel.Workers(h.cfg.Jobs)) / time.Duration(max(h.unshrunk(), 1))
+	share := time.Until(h.end) * time.Duration(parallel.Workers(h.cfg.Jobs)) / time.Duration(max(h.Unshrunk(), 1))
 	if h.end.IsZero() {
 		share = failure.ShrinkTime
 	}
@@ -219,13 +219,14 @@ func (h *Hunt) shrink(ctx context.Context) {
 		if f.Report != nil {
 			return f.shrinkReport(ctx, share)
 		}
-		o := shrink.Options{Budget: budget, Stop: stop, Progress: func(used int, best plan.Plan) { h.out.Shrinking(&f, used, &best) }}
+		once := func(p plan.Plan) run.Result { return h.cfg.Run(p, run.RunOptions{}) }
+		o := shrink.Options{Budget: budget, Stop: stop, Run: once, Progress: func(used int, best plan.Plan) { h.out.Shrinking(&f, used, &best) }}
 		from, isolating := f.Plan, 0
 		if f.result != nil {
 			var series brokers.Series
 			defer series.Close()
 			o.Budget, o.KeepTimes, o.Run = EngineShrinkBudget, true, f.runner(ctx, &series)
-			from, isolating = isolate(f.Plan, f.situations, EngineShrinkBudget, func(p plan.Plan) bool {
+			from, isolating = Isolate(f.Plan, f.situations, EngineShrinkBudget, func(p plan.Plan) bool {
 				res := o.Run(p)
 				return res.First() == f.Rule
 			})
@@ -235,7 +236,7 @@ func (h *Hunt) shrink(ctx context.Context) {
 			f.result = &res
 		}
 		if res.Failed() && best.Engine == nil && ctx.Err() == nil {
-			nearer, runs := towardGate(res, func(p plan.Plan) run.Result { return run.Run(p, run.RunOptions{}) }, stop)
+			nearer, runs := TowardGate(res, once, stop)
 			best, res, used = nearer.Plan, nearer, used+runs
 		}
 		if f.Attempts = isolating + used; res.Failed() {

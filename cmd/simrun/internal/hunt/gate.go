@@ -74,9 +74,9 @@ func (h *Hunt) Ranked() []*Failure {
 	return slices.SortedStableFunc(slices.Values(h.Failures), func(a, b *Failure) int { return a.Tier().rank() - b.Tier().rank() })
 }
 
-// towardGate removes the traits outside the gate that a failure does not need: all at once, or else one by one.
+// TowardGate removes the traits outside the gate that a failure does not need: all at once, or else one by one.
 // Shrinking keeps the mode, the nodes and the configs. It returns the last failing result, and the number of runs.
-func towardGate(best run.Result, try func(plan.Plan) run.Result, stop func() bool) (run.Result, int) {
+func TowardGate(best run.Result, try func(plan.Plan) run.Result, stop func() bool) (run.Result, int) {
 	runs := 0
 	remove := func(traits ...scenario.Trait) bool {
 		p := best.Plan.Clone()

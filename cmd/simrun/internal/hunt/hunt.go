@@ -27,6 +27,8 @@ type Config struct {
 	Warnings io.Writer     // gets a line for each problem with a file of the corpus
 	// Check, unless it is nil, gets each result before it counts. Its error ends the hunt.
 	Check func(*run.Result) error
+	// Run, unless it is nil, replaces run.Run, so that tests can script the results.
+	Run func(plan.Plan, run.RunOptions) run.Result
 }
 
 // Reporter learns what a hunt finds. The goroutine that calls Run makes all calls, except those of Shrinking.
@@ -71,6 +73,9 @@ type Hunt struct {
 func New(cfg Config) *Hunt {
 	cfg.Search.First += uint64(cfg.Shard) * seedsOfShard
 	cfg.Search.Jobs = cfg.Jobs
+	if cfg.Run == nil {
+		cfg.Run = run.Run
+	}
 	return &Hunt{cfg: cfg}
 }
 
@@ -175,10 +180,10 @@ func (h *Hunt) nextPlan(ctx context.Context) (func(context.Context) *outcome, er
 		if t.Plan.Engine != nil && t.Situations != nil {
 			o.result = h.series.RunWith(t.Plan, observe)
 		} else {
-			o.result = run.Run(t.Plan, observe())
+			o.result = h.cfg.Run(t.Plan, observe())
 		}
 		if aimed, ok := run.Aim(t.Plan, o.result.Margin); ok && t.Plan.Mode == plan.Lossless && !o.result.Failed() {
-			if res := run.Run(aimed, run.RunOptions{}); res.Failed() {
+			if res := h.cfg.Run(aimed, run.RunOptions{}); res.Failed() {
 				o.trial.Plan, o.result = aimed, res
 			}
 		}
@@ -216,7 +221,7 @@ func (h *Hunt) timeUp() <-chan time.Time {
 		return time.After(time.Until(h.Start.Add(max(h.cfg.Time, failure.VerdictTime))))
 	}
 	left := time.Until(h.end)
-	if h.Search != nil && h.unshrunk() > 0 { // only plans are shrunk at the end
+	if h.Search != nil && h.Unshrunk() > 0 { // only plans are shrunk at the end
 		left -= h.cfg.Time / shrinkShare
 	}
 	return time.After(left)

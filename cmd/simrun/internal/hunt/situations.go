@@ -8,9 +8,9 @@ import (
 	"trial/sim/cluster/situation"
 )
 
-// isolate returns a plan with fewer situations that still fails, and the number of runs. It tries halves, and moves no fault. The
+// Isolate returns a plan with fewer situations that still fails, and the number of runs. It tries halves, and moves no fault. The
 // early half comes first: its run is equal to the failing one as far as it goes, and is short.
-func isolate(p plan.Plan, list []situation.Situation, budget int, fails func(plan.Plan) bool) (plan.Plan, int) {
+func Isolate(p plan.Plan, list []situation.Situation, budget int, fails func(plan.Plan) bool) (plan.Plan, int) {
 	used := 0
 	try := func(part []situation.Situation) bool {
 		if len(part) == 0 || len(part) == len(list) || used == budget {

@@ -24,8 +24,10 @@ type Model struct {
 	// Scale is how many times less load a broker has. Its links and disks are slower by the same factor.
 	Scale float64 `json:"scale"`
 
-	link, disk float64        // bytes per second
-	work       clock.Duration // of a consumer, for one record
+	// Work is the time that a consumer needs for one record.
+	Work clock.Duration `json:"-"`
+
+	link, disk float64 // bytes per second
 }
 
 // Limits of a simulation. They bound its time and its memory.
@@ -44,8 +46,8 @@ const (
 	mergedRecord = 1000
 )
 
-// model returns the cluster that Simulate runs, at the peak of the load.
-func (s *Size) model() Model {
+// Model returns the cluster that Simulate runs, at the peak of the load.
+func (s *Size) Model() Model {
 	l := &s.Load
 	m := Model{Brokers: min(s.Brokers, mostBrokers), Groups: min(l.Groups, mostGroups)}
 	m.Replicas = min(l.Replicas, m.Brokers)
@@ -72,7 +74,7 @@ func (s *Size) model() Model {
 		m.Consumers = min(s.Consumers, mostConsumers, m.Partitions)
 		busy := s.partitionPeak() * float64(divideUp(s.Partitions, s.Consumers)) / l.Consumer
 		records := float64(m.Rate) * float64(divideUp(m.Partitions, m.Consumers)) / float64(m.Partitions)
-		m.work = clock.Duration(busy/records*1e6) * clock.Microsecond
+		m.Work = clock.Duration(busy/records*1e6) * clock.Microsecond
 	}
 	return m
 }
@@ -135,7 +137,7 @@ func (m *Model) plan(seed uint64) (plan.Plan, error) {
 	}
 	for g := range m.Groups {
 		for k := range m.Consumers {
-			a, err := plan.ParseAction(fmt.Sprintf("consumer g%d-%d group.id=g%d topics=%s auto.offset.reset=earliest max.poll.records=20 time=%v", g, k, g, topic, m.work))
+			a, err := plan.ParseAction(fmt.Sprintf("consumer g%d-%d group.id=g%d topics=%s auto.offset.reset=earliest max.poll.records=20 time=%v", g, k, g, topic, m.Work))
 			if err != nil {
 				return p, err
 			}

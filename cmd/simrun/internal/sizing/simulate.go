@@ -46,7 +46,7 @@ const slow = clock.Second
 // Failover returns the shortest and the longest time without a leader after the failure of a broker, with Kafka's default
 // timeouts.
 func (s *Size) Failover() (least, most clock.Duration, err error) {
-	m := s.model()
+	m := s.Model()
 	p, err := m.plan(1)
 	least, most = p.RecoveryBounds()
 	return least, most, err
@@ -56,7 +56,7 @@ func (s *Size) Failover() (least, most clock.Duration, err error) {
 // find the cause.
 func (s *Size) Simulate(seed uint64) (Simulated, error) {
 	const faster = 10
-	m := s.model()
+	m := s.Model()
 	out, err := m.run(seed)
 	if err != nil || out.Holds() {
 		return out, err
@@ -68,7 +68,7 @@ func (s *Size) Simulate(seed uint64) (Simulated, error) {
 		{"disks that are %d times faster (--disk-speed)", func(m *Model) { m.disk *= faster }},
 		{"links that are %d times faster (--link)", func(m *Model) { m.link *= faster }},
 		{"links and disks that are %d times faster (--link, --disk-speed)", func(m *Model) { m.link, m.disk = m.link*faster, m.disk*faster }},
-		{"consumers that are %d times faster (--consumer)", func(m *Model) { m.work /= faster }},
+		{"consumers that are %d times faster (--consumer)", func(m *Model) { m.Work /= faster }},
 	} {
 		other := m
 		try.change(&other)

@@ -1,14 +1,17 @@
-package hunt
+package internal_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"testing"
 	"time"
 
+	"trial/checks"
 	"trial/clock"
 	"trial/cmd/simrun/internal/explore"
+	"trial/cmd/simrun/internal/hunt"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -21,7 +24,7 @@ func TestUpperBound(t *testing.T) {
 		want      float64
 	}{{0, 0, 1}, {0, 1000, 0.0029957}, {1, 1000, 0.0047439}, {10, 20_000, 0.00084811},
 		{1000, 10_000, 0.105360}, {1_000_000, 100_000_000, 0.01001646}} {
-		if got := UpperBound(c.failed, c.n); got < c.want*0.9999 || got > c.want*1.0001 {
+		if got := hunt.UpperBound(c.failed, c.n); got < c.want*0.9999 || got > c.want*1.0001 {
 			t.Errorf("%d of %d: %v, want %v", c.failed, c.n, got, c.want)
 		}
 	}
@@ -36,18 +39,62 @@ type calls struct {
 func (c *calls) Ran(t *explore.Trial, _ *run.Result, _ time.Duration, _ int) {
 	c.seeds = append(c.seeds, t.Plan.Seed)
 }
-func (c *calls) Progress()       { c.progress++ }
-func (c *calls) Found(*Failure)  {}
-func (c *calls) Shrunk(*Failure) {}
+func (c *calls) Progress()            { c.progress++ }
+func (c *calls) Found(*hunt.Failure)  {}
+func (c *calls) Shrunk(*hunt.Failure) {}
 
-func (c *calls) Shrinking(*Failure, int, *plan.Plan) {}
+func (c *calls) Shrinking(*hunt.Failure, int, *plan.Plan) {}
+
+var seedsOfShard = hunt.New(hunt.Config{Shard: 1}).FirstSeed()
+
+// scripted returns a hunt that runs the plans of some results in their order, and gets those results. It shrinks nothing.
+func scripted(t *testing.T, cfg hunt.Config, results ...run.Result) (h *hunt.Hunt, play func(hunt.Reporter)) {
+	ran := 0
+	cfg.Corpus, cfg.Jobs, cfg.Runs = cmp.Or(cfg.Corpus, t.TempDir()), 1, len(results)+1
+	cfg.Run = func(plan.Plan, run.RunOptions) run.Result {
+		ran++
+		return results[min(ran, len(results))-1]
+	}
+	cfg.Check = func(*run.Result) error {
+		if ran > len(results) {
+			return hunt.ErrEnough
+		}
+		return nil
+	}
+	h, err := hunt.Open(cfg)
+	must(t, err)
+	for _, r := range append(results, run.Result{}) {
+		h.Search.Enqueue(r.Plan)
+	}
+	return h, func(out hunt.Reporter) {
+		if err := h.Run(t.Context(), out); err != hunt.ErrEnough {
+			t.Fatal(err)
+		}
+	}
+}
+
+// huntWith returns a scripted hunt that has ended.
+func huntWith(t *testing.T, results ...run.Result) *hunt.Hunt {
+	h, play := scripted(t, hunt.Config{}, results...)
+	play(&calls{})
+	return h
+}
+
+// violating returns the result of a plan that violates some rules.
+func violating(p plan.Plan, rules ...string) run.Result {
+	r := run.Result{Verdict: run.Failed, Plan: p}
+	for _, rule := range rules {
+		r.Violations = append(r.Violations, checks.Violation{Rule: rule, Reason: "a reason"})
+	}
+	return r
+}
 
 func TestAShardContinuesWithItsOwnSeeds(t *testing.T) {
 	search := explore.Options{First: 1, Scenarios: []string{"calm"}, Draw: scenario.Options{For: clock.Second}}
-	cfg := Config{Search: search, Shard: 2, Runs: 1, Jobs: 1, Corpus: t.TempDir(), Warnings: t.Output()}
+	cfg := hunt.Config{Search: search, Shard: 2, Runs: 1, Jobs: 1, Corpus: t.TempDir(), Warnings: t.Output()}
 	var got calls
 	for before := range 2 {
-		h, err := Open(cfg)
+		h, err := hunt.Open(cfg)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -76,7 +123,7 @@ func TestSeedsAreReportedInOrderAndNoRunOutlivesTheHunt(t *testing.T) {
 		return seed - seedsOfShard
 	}
 	var got []uint64
-	err := RunSeeds(ctx, New(Config{Shard: 1, Runs: 100, Jobs: 2}), choosing(run), func(n uint64) error {
+	err := hunt.RunSeeds(ctx, hunt.New(hunt.Config{Shard: 1, Runs: 100, Jobs: 2}), choosing(run), func(n uint64) error {
 		got = append(got, n)
 		return nil
 	})
@@ -87,9 +134,9 @@ func TestSeedsAreReportedInOrderAndNoRunOutlivesTheHunt(t *testing.T) {
 
 func TestAHuntOfSeedsEndsWhenItHasEnough(t *testing.T) {
 	reports := 0
-	err := RunSeeds(t.Context(), New(Config{Time: time.Hour, Jobs: 2}), choosing(func(context.Context, uint64) bool { return true }), func(bool) error {
+	err := hunt.RunSeeds(t.Context(), hunt.New(hunt.Config{Time: time.Hour, Jobs: 2}), choosing(func(context.Context, uint64) bool { return true }), func(bool) error {
 		reports++
-		return ErrEnough
+		return hunt.ErrEnough
 	})
 	if err != nil || reports != 1 {
 		t.Errorf("%d reports, %v", reports, err)
@@ -97,7 +144,7 @@ func TestAHuntOfSeedsEndsWhenItHasEnough(t *testing.T) {
 }
 
 func TestCountReturnsTheFirstFailureOfEachKind(t *testing.T) {
-	var h Hunt
+	var h hunt.Hunt
 	var firsts []int
 	for i, kind := range []string{"", "a", "a", "b", ""} {
 		f := h.Count(i != 2, kind)
@@ -112,7 +159,7 @@ func TestCountReturnsTheFirstFailureOfEachKind(t *testing.T) {
 
 func TestParseShard(t *testing.T) {
 	for text, want := range map[string]int{"0/1": 0, "19/20": 19, "20/20": -1, "-1/2": -1, "0/0": -1, "3": -1, "a/b": -1, "0/100001": -1} {
-		if got, err := ParseShard(text); (err != nil) != (want < 0) || err == nil && got != want {
+		if got, err := hunt.ParseShard(text); (err != nil) != (want < 0) || err == nil && got != want {
 			t.Errorf("%s: %d, %v", text, got, err)
 		}
 	}

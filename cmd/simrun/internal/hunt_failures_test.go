@@ -1,4 +1,4 @@
-package hunt
+package internal_test
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"trial/cmd/simrun/internal/explore"
+	"trial/cmd/simrun/internal/hunt"
 	"trial/engine"
 	"trial/engine/kafka"
 	"trial/sim/brokers/firstrun"
@@ -20,7 +21,7 @@ type untilFailure struct {
 	end func()
 }
 
-func (u *untilFailure) Found(*Failure) { u.end() }
+func (u *untilFailure) Found(*hunt.Failure) { u.end() }
 
 func TestAFailureOfADescribedEngineHasItsStoryWithoutFurtherRuns(t *testing.T) {
 	neverSyncs, err := firstrun.Ask(&plan.Engine{Name: "mine", Described: true, Release: [2]int{4, 0}, Metadata: plan.FromRequests, MaxBrokers: 1, Durability: plan.Synced,
@@ -29,7 +30,7 @@ func TestAFailureOfADescribedEngineHasItsStoryWithoutFurtherRuns(t *testing.T) {
 		t.Fatal(err)
 	}
 	search := explore.Options{First: 3, Scenarios: []string{plan.Core}, Draw: scenario.Options{Engine: neverSyncs, Mode: plan.Budget, For: scenario.Rounds(1)}}
-	h, err := Open(Config{Search: search, Time: 1, Jobs: 1, Corpus: t.TempDir(), Warnings: t.Output()})
+	h, err := hunt.Open(hunt.Config{Search: search, Time: 1, Jobs: 1, Corpus: t.TempDir(), Warnings: t.Output()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package hunt
+package internal_test
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/cmd/simrun/internal/hunt"
 	"trial/internal/data/xslices"
 )
 
@@ -22,11 +23,11 @@ func TestPartsThatHaveOneMistakeAreMerged(t *testing.T) {
 		part(3, "fail released", ""),
 	}
 	for range 2 {
-		r, err := Collect([]string{"-"}, strings.NewReader(strings.Join(parts, "")), nil)
+		r, err := hunt.Collect([]string{"-"}, strings.NewReader(strings.Join(parts, "")), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := xslices.Map(r.Failures, func(f *Collected) string { return fmt.Sprint(f.Kind, " ", f.Runs, f.Shards) })
+		got := xslices.Map(r.Failures, func(f *hunt.Collected) string { return fmt.Sprint(f.Kind, " ", f.Runs, f.Shards) })
 		if want := []string{"fail fewer 4 2", "fail other 2 1", "fail released 2 1"}; !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -37,7 +38,7 @@ func TestPartsThatHaveOneMistakeAreMerged(t *testing.T) {
 // The key unsafe has objects in the line of a run, and strings in that of a failure.
 func TestARunThatLosesRecordsInModeLosslessIsCollected(t *testing.T) {
 	const line = `{"seed":"0x1","hash":"ab","verdict":"fail","rules":["lossless"],"unsafe":[{"setting":"acks=1"}]}`
-	r, err := Collect([]string{"-"}, strings.NewReader(line), nil)
+	r, err := hunt.Collect([]string{"-"}, strings.NewReader(line), nil)
 	if err != nil || r.Failed != 1 || len(r.Failures) != 1 {
 		t.Errorf("%+v, %v", r, err)
 	}

@@ -1,11 +1,11 @@
-package hunt
+package internal_test
 
 import (
 	"slices"
 	"strings"
 	"testing"
 
-	"trial/checks"
+	"trial/cmd/simrun/internal/hunt"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -21,10 +21,10 @@ func TestAFailureKeepsOnlyTheTraitsThatItNeeds(t *testing.T) {
 	for ruleInBudget, want := range map[string][]string{"L3": nil, "V4": {"mode unbounded"}} {
 		try := func(p plan.Plan) run.Result {
 			rule := map[plan.Mode]string{plan.Budget: ruleInBudget, plan.Unbounded: "L3"}[p.Mode]
-			return run.Result{Plan: p, Verdict: run.Failed, Violations: []checks.Violation{{Rule: rule}}}
+			return violating(p, rule)
 		}
-		res, _ := towardGate(try(p), try, func() bool { return false })
-		if got := tierOf(&res.Plan); got.Gate != (want == nil) || !slices.Equal(got.Outside, want) {
+		res, _ := hunt.TowardGate(try(p), try, func() bool { return false })
+		if got := (&hunt.Failure{Plan: res.Plan}).Tier(); got.Gate != (want == nil) || !slices.Equal(got.Outside, want) {
 			t.Errorf("%s in budget mode: %+v", ruleInBudget, got)
 		}
 	}
@@ -36,11 +36,16 @@ func TestAnExpectedLossIsNoBug(t *testing.T) {
 		t.Fatal(err)
 	}
 	res := run.Aimed(p)
-	f := Failure{Plan: res.Plan}
-	f.label(&res)
-	if got := f.Tier(); res.First() != run.LossRule || got.Gate || len(got.Unsafe) != 1 || got.Unconfirmed != "" {
+	if got := huntWith(t, res).Failures[0].Tier(); res.First() != run.LossRule || got.Gate || len(got.Unsafe) != 1 || got.Unconfirmed != "" {
 		t.Errorf("%s has the tier %+v", res.Sentence(), got)
 	}
+}
+
+// failedAfter returns a failure that follows an event which often misleads the checkers, or "".
+func failedAfter(event string, p plan.Plan) run.Result {
+	r := violating(p, "L3")
+	r.Precursor = event
+	return r
 }
 
 func TestAnyTrustedRunConfirmsAFailure(t *testing.T) {
@@ -56,13 +61,13 @@ func TestAnyTrustedRunConfirmsAFailure(t *testing.T) {
 		again run.Result
 		want  string
 	}{
-		"every run has the event":    {wild, run.Result{Plan: wild, Precursor: event}, event},
-		"another run lacks it":       {wild, run.Result{Plan: wild}, ""},
-		"another run is a default":   {wild, run.Result{Plan: core, Precursor: event}, ""},
-		"the first run is a default": {core, run.Result{Plan: wild, Precursor: event}, ""},
+		"every run has the event":    {wild, failedAfter(event, wild), event},
+		"another run lacks it":       {wild, failedAfter("", wild), ""},
+		"another run is a default":   {wild, failedAfter(event, core), ""},
+		"the first run is a default": {core, failedAfter(event, wild), ""},
 	} {
-		h := Hunt{Failures: []*Failure{{Kind: "k", Plan: c.first, precursor: event}}}
-		h.confirm("k", &c.again)
+		h := huntWith(t, failedAfter(event, wild), c.again)
+		h.Failures[0].Plan = c.first
 		if got := h.Failures[0].Tier().Unconfirmed; got != c.want {
 			t.Errorf("%s: unconfirmed by %q, want %q", name, got, c.want)
 		}
@@ -70,13 +75,13 @@ func TestAnyTrustedRunConfirmsAFailure(t *testing.T) {
 }
 
 func TestUnconfirmedFailuresComeLast(t *testing.T) {
-	h := Hunt{Failures: []*Failure{{Kind: "c", Plan: plan.Plan{Mode: plan.Unbounded}, precursor: "corrupt bytes"}, {Kind: "a"}, {Kind: "b"}}}
-	if got := h.Ranked(); got[0].Kind != "a" || got[1].Kind != "b" || got[2].Kind != "c" {
-		t.Errorf("the order is %s, %s, %s", got[0].Kind, got[1].Kind, got[2].Kind)
+	h := huntWith(t, failedAfter("corrupt bytes", plan.Plan{Mode: plan.Unbounded}), violating(plan.Plan{}, "W2"), violating(plan.Plan{}, "W1"))
+	if got := h.Ranked(); got[0].Rule != "W2" || got[1].Rule != "W1" || got[2].Rule != "L3" {
+		t.Errorf("the order is %s, %s, %s", got[0].Rule, got[1].Rule, got[2].Rule)
 	}
 	const lines = `{"type":"failure","kind":"L3 early","rule":"L3","cpuSeconds":1,"plan":"plan 1\ntopic t","gate":false,"unconfirmed":"corrupt bytes"}
 {"type":"failure","kind":"W2 late","rule":"W2","cpuSeconds":9,"plan":"plan 1\ntopic t","gate":false}`
-	r, err := Collect([]string{"-"}, strings.NewReader(lines), nil)
+	r, err := hunt.Collect([]string{"-"}, strings.NewReader(lines), nil)
 	if err != nil || len(r.Failures) != 2 || r.Failures[0].Rule != "W2" || r.Failures[1].Unconfirmed == "" {
 		t.Errorf("collect returns %+v, %v", r, err)
 	}

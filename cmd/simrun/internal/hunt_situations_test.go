@@ -1,10 +1,11 @@
-package hunt
+package internal_test
 
 import (
 	"strings"
 	"testing"
 
 	"trial/clock"
+	"trial/cmd/simrun/internal/hunt"
 	"trial/engine"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
@@ -19,7 +20,7 @@ func TestIsolateFindsTheSituationOfAFailure(t *testing.T) {
 	list := situation.NewSearch().Next(&p, engine.NewStream(1, "test"))
 	p.Faults = situation.Schedule(list)
 	guilty := list[2]
-	small, runs := isolate(p, list, EngineShrinkBudget, func(p plan.Plan) bool {
+	small, runs := hunt.Isolate(p, list, hunt.EngineShrinkBudget, func(p plan.Plan) bool {
 		return strings.Contains(p.Faults.String(), " "+guilty.From.String()+" ")
 	})
 	if small.Faults.String() != guilty.Faults.String() || small.For != clock.Duration(guilty.Until) || runs > 6 {

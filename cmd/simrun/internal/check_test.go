@@ -1,4 +1,4 @@
-package check
+package internal_test
 
 import (
 	"context"
@@ -17,6 +17,7 @@ import (
 
 	"trial/checks/history"
 	"trial/client"
+	"trial/cmd/simrun/internal/check"
 	"trial/engine/kafka"
 	"trial/host/clients"
 	"trial/host/serve"
@@ -24,41 +25,44 @@ import (
 	"trial/sim/testkit/fleet"
 )
 
-// bench is a cluster with quick failovers, and the options of a check of it.
-type bench struct {
+// The names of the workloads. Their topics end with them.
+const plainRecords, transactions = "records", "transactions"
+
+// checked is a cluster with quick failovers, and the options of a check of it.
+type checked struct {
 	*serve.Cluster
-	Options
+	check.Options
 	t      *testing.T
 	acked  chan int64
 	prefix string
 }
 
-func newBench(t *testing.T, cfg serve.Config, settings ...string) *bench {
+func newChecked(t *testing.T, cfg serve.Config, settings ...string) *checked {
 	t.Parallel()
 	cfg.Settings = fleet.QuickSettings()
 	for _, s := range settings {
 		name, value, _ := strings.Cut(s, "=")
 		cfg.Settings[name] = value
 	}
-	b := &bench{Cluster: serve.StartTest(t, cfg), t: t, acked: make(chan int64, 1)}
-	b.Options = Options{
-		Bootstrap: b.Addrs(), For: time.Hour, Wait: 3 * time.Minute, Prefix: "c-", Workloads: Workloads, Acks: "all", Rate: 40, Artifacts: t.TempDir(),
+	b := &checked{Cluster: serve.StartTest(t, cfg), t: t, acked: make(chan int64, 1)}
+	b.Options = check.Options{
+		Bootstrap: b.Addrs(), For: time.Hour, Wait: 3 * time.Minute, Prefix: "c-", Workloads: check.Workloads, Acks: "all", Rate: 40, Artifacts: t.TempDir(),
 		Properties: clients.Properties{Request: time.Second, Session: 2 * time.Second},
 	}
 	return b
 }
 
-func (b *bench) must(err error) {
+func (b *checked) must(err error) {
 	if b.t.Helper(); err != nil {
 		b.t.Error(err)
 	}
 }
 
 // run checks the cluster, and ends the workloads when faults has returned.
-func (b *bench) run(faults func()) (*Report, []string, error) {
+func (b *checked) run(faults func()) (*check.Report, []string, error) {
 	ctx, cancel := context.WithCancel(b.t.Context())
 	defer cancel()
-	b.enough = ctx.Done()
+	b.Enough = ctx.Done()
 	b.Say = func(text string) {
 		if _, prefix, found := strings.Cut(text, " begin with "); found {
 			b.prefix = prefix
@@ -73,11 +77,11 @@ func (b *bench) run(faults func()) (*Report, []string, error) {
 		default:
 		}
 	}
-	return Run(b.t.Context(), b.Options)
+	return check.Run(b.t.Context(), b.Options)
 }
 
 // verdict is run for a check that must start and remove everything.
-func (b *bench) verdict(faults func(), want ...Verdict) *Report {
+func (b *checked) verdict(faults func(), want ...check.Verdict) *check.Report {
 	b.t.Helper()
 	r, left, err := b.run(faults)
 	if err != nil || len(left) > 0 {
@@ -90,20 +94,20 @@ func (b *bench) verdict(faults func(), want ...Verdict) *Report {
 }
 
 // awaitAcks waits until more records were acknowledged.
-func (b *bench) awaitAcks() {
+func (b *checked) awaitAcks() {
 	<-b.acked // an old one
 	for was, limit := <-b.acked, time.Now().Add(30*time.Second); <-b.acked < was+10 && time.Now().Before(limit); {
 	}
 }
 
 // leader returns the leader of the first partition, as the broker asked knows it.
-func (b *bench) leader(asked int32) (id int32) {
-	b.must(b.Do(asked, func(k *kafka.Broker) { id = k.Image().Topic(b.prefix + records).Partitions[0].Leader }))
+func (b *checked) leader(asked int32) (id int32) {
+	b.must(b.Do(asked, func(k *kafka.Broker) { id = k.Image().Topic(b.prefix + plainRecords).Partitions[0].Leader }))
 	return id
 }
 
 // awaitSuccessor waits for the failover. Acknowledgements do not show it, because other partitions keep their leaders.
-func (b *bench) awaitSuccessor(dead int32) {
+func (b *checked) awaitSuccessor(dead int32) {
 	for limit := time.Now().Add(30 * time.Second); time.Now().Before(limit); time.Sleep(20 * time.Millisecond) {
 		if id := b.leader(1 + dead%3); id > 0 && id != dead {
 			return
@@ -113,13 +117,13 @@ func (b *bench) awaitSuccessor(dead int32) {
 }
 
 // wipe kills all brokers and empties the logs of the plain records.
-func (b *bench) wipe() {
+func (b *checked) wipe() {
 	b.awaitAcks()
 	for _, id := range b.IDs() {
 		b.must(b.Kill(id))
 	}
 	for _, id := range b.IDs() {
-		logs, _ := filepath.Glob(filepath.Join(b.Dirs(id)[0], b.prefix+records+"-*", "0*"))
+		logs, _ := filepath.Glob(filepath.Join(b.Dirs(id)[0], b.prefix+plainRecords+"-*", "0*"))
 		for _, file := range logs {
 			b.must(os.Remove(file))
 		}
@@ -129,7 +133,7 @@ func (b *bench) wipe() {
 }
 
 // names returns the topics and groups of a cluster without security.
-func (b *bench) names() (list []string) {
+func (b *checked) names() (list []string) {
 	pool, err := clients.Start(b.Addrs(), clients.Properties{}, &history.History{})
 	b.must(err)
 	defer pool.Close()
@@ -164,7 +168,7 @@ func (b *bench) names() (list []string) {
 }
 
 func TestASafeClusterSurvivesAKillAndKeepsNothing(t *testing.T) {
-	b := newBench(t, serve.Config{Brokers: 3, Topics: []serve.Topic{{Name: "c-records"}}}, "min.insync.replicas=2", "trial.transaction.markers.awaited=true")
+	b := newChecked(t, serve.Config{Brokers: 3, Topics: []serve.Topic{{Name: "c-records"}}}, "min.insync.replicas=2", "trial.transaction.markers.awaited=true")
 	r := b.verdict(func() {
 		id := b.leader(1)
 		b.must(b.Kill(id))
@@ -172,19 +176,19 @@ func TestASafeClusterSurvivesAKillAndKeepsNothing(t *testing.T) {
 		b.awaitAcks()
 		b.must(b.StartNode(id))
 		b.must(b.AwaitFaults(t.Context()))
-	}, Pass)
+	}, check.Pass)
 	if got := r.Topics[0]; got.MinISR != 2 || got.Replicas != 3 || got.Unclean || r.Elections == 0 {
 		t.Errorf("the report lacks the configs or the failover:\n%s", r.Text())
 	}
 	for _, code := range []string{"L3", "L8", "LIN", "P1", "T1", "T8", "G6"} {
-		if !slices.ContainsFunc(r.Rules, func(r Rule) bool { return r.Code == code }) {
+		if !slices.ContainsFunc(r.Rules, func(r check.Rule) bool { return r.Code == code }) {
 			t.Errorf("%s was never evaluated", code)
 		}
 	}
 	if got := b.names(); !slices.Equal(got, []string{"c-records"}) {
 		t.Errorf("the cluster has %q after the check", got)
 	}
-	saved, err := Read(r.History)
+	saved, err := check.Read(r.History)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -195,48 +199,48 @@ func TestASafeClusterSurvivesAKillAndKeepsNothing(t *testing.T) {
 }
 
 func TestAWipedBrokerLosesWhatOneReplicaAllows(t *testing.T) {
-	b := newBench(t, serve.Config{})
-	if r := b.verdict(b.wipe, Loses); r.Lost == 0 || !strings.Contains(r.Text(), "replication factor 1, min.insync.replicas=1") {
+	b := newChecked(t, serve.Config{})
+	if r := b.verdict(b.wipe, check.Loses); r.Lost == 0 || !strings.Contains(r.Text(), "replication factor 1, min.insync.replicas=1") {
 		t.Error(r.Text())
 	}
 }
 
 func TestWipedReplicasFailASafeCluster(t *testing.T) {
-	b := newBench(t, serve.Config{Brokers: 3}, "min.insync.replicas=2")
-	if r := b.verdict(b.wipe, Fail); r.Lost == 0 || !strings.HasPrefix(r.Reason, "L3") {
+	b := newChecked(t, serve.Config{Brokers: 3}, "min.insync.replicas=2")
+	if r := b.verdict(b.wipe, check.Fail); r.Lost == 0 || !strings.HasPrefix(r.Reason, "L3") {
 		t.Error(r.Text())
 	}
 }
 
 func TestAcksOneLosesRecordsWithItsLeader(t *testing.T) {
-	b := newBench(t, serve.Config{Brokers: 3}, "min.insync.replicas=2")
-	b.Acks, b.Workloads = "1", []string{records}
+	b := newChecked(t, serve.Config{Brokers: 3}, "min.insync.replicas=2")
+	b.Acks, b.Workloads = "1", []string{plainRecords}
 	r := b.verdict(func() {
 		id := b.leader(1)
 		b.must(b.Inject(fmt.Sprintf("cut n%d | n%d,n%d", id, 1+id%3, 1+(id+1)%3)))
 		time.Sleep(time.Second)
 		b.must(b.Kill(id))
 		b.must(b.Heal())
-	}, Loses)
+	}, check.Loses)
 	if r.Lost == 0 || !strings.Contains(r.Text(), "(case B)") {
 		t.Error(r.Text())
 	}
 }
 
 func TestAClusterThatIsDownAtTheEndGetsNoVerdict(t *testing.T) {
-	b := newBench(t, serve.Config{})
-	b.Options.Wait, b.Workloads = 8*time.Second, []string{records}
+	b := newChecked(t, serve.Config{})
+	b.Options.Wait, b.Workloads = 8*time.Second, []string{plainRecords}
 	r, left, err := b.run(func() { b.must(b.Kill(1)) })
-	if err != nil || r.Verdict != None || r.Lost != 0 || !strings.Contains(r.Reason, "unreachable") || r.History == "" {
+	if err != nil || r.Verdict != check.None || r.Lost != 0 || !strings.Contains(r.Reason, "unreachable") || r.History == "" {
 		t.Fatalf("%v, %+v", err, r)
 	}
-	if len(left) != 1 || !strings.HasPrefix(left[0], "topic "+b.prefix+records) {
+	if len(left) != 1 || !strings.HasPrefix(left[0], "topic "+b.prefix+plainRecords) {
 		t.Errorf("leftovers %q", left)
 	}
 }
 
 func TestAnInterruptedCheckReportsAndKeepsNothing(t *testing.T) {
-	b := newBench(t, serve.Config{})
+	b := newChecked(t, serve.Config{})
 	for _, at := range []string{" begin with ", "Inject"} {
 		ctx, interrupt := context.WithCancel(t.Context())
 		b.Progress = func(time.Duration, int64) {}
@@ -245,9 +249,9 @@ func TestAnInterruptedCheckReportsAndKeepsNothing(t *testing.T) {
 				interrupt()
 			}
 		}
-		r, left, _ := Run(ctx, b.Options)
+		r, left, _ := check.Run(ctx, b.Options)
 		interrupt()
-		if r == nil || !r.Interrupted || r.Verdict != Pass && !strings.Contains(r.Text(), "no verdict: the check was interrupted") {
+		if r == nil || !r.Interrupted || r.Verdict != check.Pass && !strings.Contains(r.Text(), "no verdict: the check was interrupted") {
 			t.Fatalf("at %q: %+v", at, r)
 		}
 		if names := b.names(); len(names) > len(left) { // a busy machine may not remove them in time
@@ -257,16 +261,16 @@ func TestAnInterruptedCheckReportsAndKeepsNothing(t *testing.T) {
 }
 
 func TestOldBrokersGetFewerWorkloads(t *testing.T) {
-	b := newBench(t, serve.Config{})
+	b := newChecked(t, serve.Config{})
 	kafka20 := map[kmsg.Key]int16{kmsg.Metadata: 6, kmsg.Produce: 6, kmsg.Fetch: 8, kmsg.ListOffsets: 3, kmsg.InitProducerID: 1, kmsg.OffsetFetch: 4, kmsg.CreateTopics: 3, kmsg.DeleteTopics: 2}
 	for _, key := range slices.Sorted(maps.Keys(kafka20)) {
-		b.caps = append(b.caps, client.VersionCap{Key: int16(key), Max: kafka20[key]})
+		b.MaxVersions = append(b.MaxVersions, client.VersionCap{Key: int16(key), Max: kafka20[key]})
 	}
-	r := b.verdict(b.awaitAcks, Pass)
+	r := b.verdict(b.awaitAcks, check.Pass)
 	if r.Commits <= 3 {
 		t.Errorf("the group has stopped after its first records:\n%s", r.Text())
 	}
-	if !slices.Equal(r.Workloads, []string{records, idempotence, groups}) || !strings.Contains(r.Text(), "transactions (T1 to T8, P4): the brokers lack OffsetFetch v7 and InitProducerID v3") {
+	if !slices.Equal(r.Workloads, []string{plainRecords, "idempotence", "groups"}) || !strings.Contains(r.Text(), "transactions (T1 to T8, P4): the brokers lack OffsetFetch v7 and InitProducerID v3") {
 		t.Error(r.Text())
 	}
 }
@@ -281,7 +285,7 @@ func TestWrongAccessIsExplained(t *testing.T) {
 	for _, name := range []string{"all", "keeper", "topics", "user", "nobody"} {
 		cfg.Users = append(cfg.Users, serve.User{Name: name, Password: "s3cret"})
 	}
-	b := newBench(t, cfg)
+	b := newChecked(t, cfg)
 	trust := "ssl.ca.location=" + filepath.ToSlash(filepath.Join(dir, "ca.pem")) + "\n"
 	login := func(user, password string) string {
 		return trust + "security.protocol=sasl_ssl\nsasl.mechanisms=PLAIN\nsasl.username=" + user + "\nsasl.password=" + password
@@ -305,7 +309,7 @@ func TestWrongAccessIsExplained(t *testing.T) {
 		b.Properties, err = clients.ReadProperties(file)
 		b.must(err)
 		if b.Workloads = strings.Fields(c.workloads); c.want == "" {
-			b.verdict(func() {}, Pass)
+			b.verdict(func() {}, check.Pass)
 		} else if _, left, err := b.run(func() {}); !errors.As(err, new(input.Error)) || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "s3cre") || len(left) > 0 {
 			t.Errorf("%s: error %v, leftovers %q; want %q", c.properties, err, left, c.want)
 		}
@@ -313,7 +317,7 @@ func TestWrongAccessIsExplained(t *testing.T) {
 }
 
 func TestTopicsAreRemovedAfterAnError(t *testing.T) {
-	b := newBench(t, serve.Config{})
+	b := newChecked(t, serve.Config{})
 	b.TopicConfigs = map[string]string{"retention.ms": "1000"}
 	if _, left, err := b.run(func() {}); err == nil || !strings.Contains(err.Error(), "it has retention.ms=1000") || len(left) > 0 || len(b.names()) > 0 {
 		t.Errorf("error %v, leftovers %q, the cluster has %q", err, left, b.names())
@@ -321,9 +325,9 @@ func TestTopicsAreRemovedAfterAnError(t *testing.T) {
 }
 
 func TestAMissingCoordinatorLeavesItsWorkloadOut(t *testing.T) {
-	b := newBench(t, serve.Config{}, "transaction.state.log.replication.factor=3")
+	b := newChecked(t, serve.Config{}, "transaction.state.log.replication.factor=3")
 	b.Options.Wait = 10 * time.Second
-	if r := b.verdict(func() {}, Pass); slices.Contains(r.Workloads, transactions) || !strings.Contains(r.Text(), "transaction.state.log.replication.factor") {
+	if r := b.verdict(func() {}, check.Pass); slices.Contains(r.Workloads, transactions) || !strings.Contains(r.Text(), "transaction.state.log.replication.factor") {
 		t.Error(r.Text())
 	}
 }

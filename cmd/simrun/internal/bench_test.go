@@ -1,4 +1,4 @@
-package bench
+package internal_test
 
 import (
 	"bytes"
@@ -15,67 +15,62 @@ import (
 
 	"go.uber.org/goleak"
 
+	"trial/cmd/simrun/internal/bench"
 	"trial/engine/kafka"
 	"trial/host/serve"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-// running returns a cluster of one broker, and the options of a very short benchmark of it.
-func running(t *testing.T) (*serve.Cluster, Options) {
+// benchOfOneBroker returns a cluster of one broker, and the options of a very short benchmark of it.
+func benchOfOneBroker(t *testing.T) (*serve.Cluster, bench.Options) {
+	others := goleak.IgnoreCurrent()
+	t.Cleanup(func() { goleak.VerifyNone(t, others) })
 	c := serve.StartTest(t, serve.Config{Settings: map[string]string{"transaction.state.log.num.partitions": "1"}})
-	o := DefaultOptions()
+	o := bench.DefaultOptions()
 	o.Bootstrap, o.For, o.Warm, o.Rounds, o.Partitions, o.Disk, o.Data = c.Addrs(), 20*time.Millisecond, 0, 1, 10, 1e6, t.TempDir()
 	return c, o
 }
 
 // awaitTopic waits until the cluster has a topic, or ctx ends.
 func awaitTopic(ctx context.Context, c *serve.Cluster) {
-	_ = poll(ctx, func() (exists bool) {
-		return c.Do(1, func(b *kafka.Broker) { exists = len(b.Image().Topics()) > 0 }) != nil || exists
-	})
+	for exists := false; !exists && ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
+		if c.Do(1, func(b *kafka.Broker) { exists = len(b.Image().Topics()) > 0 }) != nil {
+			return
+		}
+	}
 }
 
 // awaitNoTopic waits until the cluster has only internal topics.
 func awaitNoTopic(t *testing.T, c *serve.Cluster) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	var left []string
-	if poll(ctx, func() bool {
+	for limit := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
+		var left []string
 		must(t, c.Do(1, func(b *kafka.Broker) {
-			left = nil
 			for _, topic := range b.Image().Topics() {
 				if !strings.HasPrefix(topic.Name, "__") {
 					left = append(left, topic.Name)
 				}
 			}
 		}))
-		return left == nil
-	}) != nil {
-		t.Errorf("these topics are left: %v", left)
+		if left == nil {
+			return
+		} else if time.Now().After(limit) {
+			t.Fatalf("these topics are left: %v", left)
+		}
 	}
 }
 
 func TestEachWorkloadVerifiesItsRecords(t *testing.T) {
-	c, o := running(t)
-	r, err := Run(t.Context(), o)
+	c, o := benchOfOneBroker(t)
+	r, err := bench.Run(t.Context(), o)
 	must(t, err)
-	if len(r.Failures) > 0 || len(r.Samples) != len(Workloads()) {
+	if len(r.Failures) > 0 || len(r.Samples) != len(bench.Workloads()) {
 		t.Fatalf("%d samples, failures: %v", len(r.Samples), r.Failures)
 	}
 	for _, s := range r.Samples {
 		if s.Records == 0 || s.Verified != s.Records || s.BrokerCPU != 0 {
 			t.Errorf("%+v", s)
 		}
-		if compressed := s.Workload == "lz4" || s.Workload == "zstd"; compressed && s.Bytes >= s.Records*valueBytes {
+		if compressed := s.Workload == "lz4" || s.Workload == "zstd"; compressed && s.Bytes >= s.Records*100 {
 			t.Errorf("%s: %d records have %d bytes", s.Workload, s.Records, s.Bytes)
 		}
 		if s.Bytes > 2*int64(o.Disk) { // requests in flight may exceed the limit
@@ -86,14 +81,14 @@ func TestEachWorkloadVerifiesItsRecords(t *testing.T) {
 }
 
 func TestAnInterruptRemovesTheTopic(t *testing.T) {
-	c, o := running(t)
+	c, o := benchOfOneBroker(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	o.Workloads, o.For, o.Rate = []string{"latency"}, time.Hour, 10
 	go func() {
 		defer cancel()
 		awaitTopic(ctx, c)
 	}()
-	if r, err := Run(ctx, o); r != nil || !errors.Is(err, context.Canceled) {
+	if r, err := bench.Run(ctx, o); r != nil || !errors.Is(err, context.Canceled) {
 		t.Errorf("result %+v, error %v", r, err)
 	}
 	awaitNoTopic(t, c)
@@ -103,7 +98,7 @@ func TestAnInterruptRemovesTheTopic(t *testing.T) {
 }
 
 func TestAClusterThatStopsEndsTheBenchmark(t *testing.T) {
-	c, o := running(t)
+	c, o := benchOfOneBroker(t)
 	o.Workloads, o.For, o.Rate, o.Wait = []string{"latency"}, time.Hour, 10, 2*time.Second
 	stopped := make(chan struct{})
 	go func() {
@@ -111,7 +106,7 @@ func TestAClusterThatStopsEndsTheBenchmark(t *testing.T) {
 		awaitTopic(t.Context(), c)
 		c.KillAll()
 	}()
-	r, err := Run(t.Context(), o)
+	r, err := bench.Run(t.Context(), o)
 	must(t, err)
 	<-stopped
 	if len(r.Failures) != 1 || !strings.Contains(r.Failures[0].Error, "has responded for 2s; topic "+o.Prefix) {
@@ -120,11 +115,11 @@ func TestAClusterThatStopsEndsTheBenchmark(t *testing.T) {
 }
 
 func TestAFailedWorkloadHasNoFiguresAndOthersContinue(t *testing.T) {
-	c, o := running(t)
+	c, o := benchOfOneBroker(t)
 	o.Workloads, o.Rounds, o.TopicConfigs = []string{"acks-1", "100kB"}, 2, map[string]string{"max.message.bytes": "50000"}
-	r, err := Run(t.Context(), o)
+	r, err := bench.Run(t.Context(), o)
 	must(t, err)
-	if len(r.Failures) != 1 || !strings.Contains(r.Failures[0].Error, "MESSAGE_TOO_LARGE") || len(r.Samples) != 2 || r.Cells("100kB", Rate) != nil {
+	if len(r.Failures) != 1 || !strings.Contains(r.Failures[0].Error, "MESSAGE_TOO_LARGE") || len(r.Samples) != 2 || r.Cells("100kB", bench.Rate) != nil {
 		t.Errorf("%d samples, failures: %v", len(r.Samples), r.Failures)
 	}
 	awaitNoTopic(t, c)
@@ -132,39 +127,23 @@ func TestAFailedWorkloadHasNoFiguresAndOthersContinue(t *testing.T) {
 
 // The records in the broker differ from those of the ledger, and each kind of reader notices that.
 func TestReadersDetectWrongRecords(t *testing.T) {
-	_, o := running(t)
-	s, cluster := &session{Options: o}, &target{Target: Target{Kind: kindCluster}, addrs: o.Bootstrap}
-	must(t, cluster.start(t.Context(), &o, ""))
-	defer cluster.stop()
-	workloads, err := choose([]string{"one-consumer"})
-	must(t, err)
-	readers := map[string]func(*measurement) error{
-		"fetcher":  func(m *measurement) error { _, err := m.verifyAll(); return err },
-		"consumer": (*measurement).readAgain,
-	}
-	for want, change := range map[string]func(*ledger){
-		"": func(*ledger) {},
-		"its value differs": func(l *ledger) { // one bit of one record
-			l.text = bytes.Clone(l.text)
-			l.body(stampOf(0, 2, 7))[50] ^= 1
+	_, o := benchOfOneBroker(t)
+	for want, change := range map[string]func(*bench.Ledger){
+		"its value differs": func(l *bench.Ledger) { // one bit of one record
+			l.Text = bytes.Clone(l.Text)
+			l.Body(bench.StampOf(0, 2, 7))[50] ^= 1
 		},
-		"is next":                 func(l *ledger) { l.first[1]++ },
-		"no producer":             func(l *ledger) { l.first[3]-- },
-		"wrong number of records": func(l *ledger) { l.acked[0][4]++ },
+		"is next":                 func(l *bench.Ledger) { l.First[1]++ },
+		"no producer":             func(l *bench.Ledger) { l.First[3]-- },
+		"wrong number of records": func(l *bench.Ledger) { l.Acked[0][4]++ },
 	} {
-		for name, read := range readers {
-			s.topics++
-			m := newMeasurement(t.Context(), s, cluster, workloads[0], o.For)
-			must(t, m.createTopic())
-			must(t, m.fill())
-			if change(m.ledger); want != "" {
-				m.length = time.Hour // a slow machine must reach the record
+		for _, workload := range []string{"acks-1", "one-consumer"} { // the first one is read with plain fetch requests
+			o.Workloads, o.For, o.BeforeRead = []string{workload}, time.Hour, change // --disk ends the writes, and the error the reads
+			r, err := bench.Run(t.Context(), o)
+			must(t, err)
+			if len(r.Failures) != 1 || !strings.Contains(r.Failures[0].Error, want) {
+				t.Errorf("%s: failures %v, want %q", workload, r.Failures, want)
 			}
-			if err := read(m); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-				t.Errorf("%s: error %v, want %q", name, err, want)
-			}
-			m.closeClients()
-			m.fail(nil)
 		}
 	}
 }
@@ -172,25 +151,28 @@ func TestReadersDetectWrongRecords(t *testing.T) {
 // A broker stalls once, for longer than the measurement. Most records were due during the stall, so the median shows it.
 func TestLatencyCountsFromTheTimeAtWhichARecordIsDue(t *testing.T) {
 	const stall = 600 * time.Millisecond
-	c, o := running(t)
+	c, o := benchOfOneBroker(t)
 	o.Workloads, o.For, o.Rate, o.Disk = []string{"latency"}, stall/6, 200_000, 1e9 // the window of the producer is soon full
 	_, err := c.Delay(serve.Rule{API: "Produce", Client: "simrun-bench-producer", Delay: stall, Times: 1})
 	must(t, err)
-	r, err := Run(t.Context(), o)
+	r, err := bench.Run(t.Context(), o)
 	must(t, err)
 	if got := r.Cell("latency", "p50Ms", kindCluster).Median; got < float64(stall.Milliseconds())/2 {
 		t.Errorf("the median is %v ms after a stall of %v; failures: %v", got, stall, r.Failures)
 	}
 }
 
-// example has two targets. A batch costs the first one 0.1 ms, and a byte 2 ns.
-func example() *Result {
-	r := &Result{Format: format, Rounds: 3, Seconds: 1,
-		Targets:   []Target{{Name: "a", Brokers: 3}, {Name: "<b>", Kind: kindCluster, Brokers: 3}},
-		Workloads: []Description{{smallBatches, "", 100}, {largeBatches, "", 100}}}
+// These names are in saved results.
+const kindCluster, smallBatches, largeBatches = "cluster", "acks-all", "large-batches"
+
+// twoTargets has two targets. A batch costs the first one 0.1 ms, and a byte 2 ns.
+func twoTargets() *bench.Result {
+	r := &bench.Result{Format: 1, Rounds: 3, Seconds: 1,
+		Targets:   []bench.Target{{Name: "a", Brokers: 3}, {Name: "<b>", Kind: kindCluster, Brokers: 3}},
+		Workloads: []bench.Description{{Name: smallBatches, ValueBytes: 100}, {Name: largeBatches, ValueBytes: 100}}}
 	for workload, size := range map[string]int64{smallBatches: 10_000, largeBatches: 100_000} {
 		for _, n := range []int64{100, 600, 200} {
-			s := Sample{Workload: workload, Target: "a", Replicas: 3, Records: 1000 * n, Seconds: 1, Batches: n, Bytes: n * size, BrokerCPU: float64(n) * (1e-4 + 2e-9*float64(size))}
+			s := bench.Sample{Workload: workload, Target: "a", Replicas: 3, Records: 1000 * n, Seconds: 1, Batches: n, Bytes: n * size, BrokerCPU: float64(n) * (1e-4 + 2e-9*float64(size))}
 			r.Samples = append(r.Samples, s)
 			s.Target, s.Seconds, s.BrokerCPU = "<b>", 4, 0
 			r.Samples = append(r.Samples, s)
@@ -199,14 +181,20 @@ func example() *Result {
 	return r
 }
 
-func TestASavedResultHasMediansRangesRatiosAndCosts(t *testing.T) {
+func savedAndRead(t *testing.T, r *bench.Result) *bench.Result {
 	file := filepath.Join(t.TempDir(), "result.json")
-	text, err := json.Marshal(example())
+	text, err := json.Marshal(r)
 	must(t, err)
 	must(t, os.WriteFile(file, []byte("\ufeff"+string(text)+"\r\n"), 0o600)) // as an editor on Windows saves it
-	r, err := Read(file)
+	r, err = bench.Read(file)
 	must(t, err)
-	if got, want := r.Cells(smallBatches, Rate), []Cell{{"a", 200e3, 100e3, 600e3, 0}, {"<b>", 50e3, 25e3, 150e3, 0.25}}; !slices.Equal(got, want) {
+	return r
+}
+
+func TestASavedResultHasMediansRangesRatiosAndCosts(t *testing.T) {
+	r := savedAndRead(t, twoTargets())
+	want := []bench.Cell{{Target: "a", Median: 200e3, Min: 100e3, Max: 600e3}, {Target: "<b>", Median: 50e3, Min: 25e3, Max: 150e3, Ratio: 0.25}}
+	if got := r.Cells(smallBatches, bench.Rate); !slices.Equal(got, want) {
 		t.Errorf("cells %v, want %v", got, want)
 	}
 	if c, err := r.Costs("", 8); err != nil || c.Bound || math.Abs(c.PerBatch/1e-4-1) > 1e-6 || math.Abs(c.PerByte/2e-9-1) > 1e-6 {

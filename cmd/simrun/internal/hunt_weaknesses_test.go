@@ -1,26 +1,25 @@
-package hunt
+package internal_test
 
 import (
 	"testing"
 
-	"trial/checks"
+	"trial/cmd/simrun/internal/hunt"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 )
 
-func failedOn(major, minor int, rules ...string) *run.Result {
-	r := &run.Result{Verdict: run.Failed, Plan: plan.Plan{Scenario: scenario.Situations, Txn: 2, Engine: &plan.Engine{Release: [2]int{major, minor}}}}
-	for _, rule := range rules {
-		r.Violations = append(r.Violations, checks.Violation{Rule: rule, Reason: "a reason"})
-	}
-	return r
+func failedOn(major, minor int, rules ...string) run.Result {
+	return violating(plan.Plan{Scenario: scenario.Situations, Txn: 2, Engine: &plan.Engine{Release: [2]int{major, minor}}}, rules...)
 }
 
 func TestAWeaknessIsOneKindAndHidesNoOther(t *testing.T) {
-	h := &Hunt{}
+	var (
+		results []run.Result
+		h       = &hunt.Hunt{}
+	)
 	for i, c := range []struct {
-		run       *run.Result
+		run       run.Result
 		found     string // the rule of the new failure
 		shrinking int    // failures that take time from the search
 	}{
@@ -34,14 +33,13 @@ func TestAWeaknessIsOneKindAndHidesNoOther(t *testing.T) {
 		{failedOn(2, 1, "L8"), "L8", 3},
 		{failedOn(2, 2, "L8"), "L8", 4},
 	} {
-		kind, weakness := h.kindOf(c.run)
-		found := ""
-		f := h.Count(false, kind)
-		if f != nil {
-			f.Rule, f.Weakness, found = c.run.First(), weakness, c.run.First()
+		before, found := len(h.Failures), ""
+		results = append(results, c.run)
+		if h = huntWith(t, results...); len(h.Failures) > before {
+			found = h.Failures[before].Rule
 		}
-		if found != c.found || h.unshrunk() != c.shrinking {
-			t.Errorf("run %d: found %q, and %d failures wait for shrinking", i, found, h.unshrunk())
+		if found != c.found || h.Unshrunk() != c.shrinking {
+			t.Errorf("run %d: found %q, and %d failures wait for shrinking", i, found, h.Unshrunk())
 		}
 	}
 	if weak, other := h.Failures[0].Times, h.Failures[1].Times; weak != 3 || other != 2 {

@@ -1,5 +1,0 @@
-package hunt
-
-import "trial/internal/machine/lessgc"
-
-func init() { lessgc.Set() }
