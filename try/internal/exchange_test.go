@@ -42,7 +42,11 @@ func TestRequestsOfOneConnection(t *testing.T) {
 	}
 	c.Received(9, []byte("HTTP/1.1 100 Continue\r\n\r\n"+chunkedResponse("201")+chunkedResponse("404")))
 	got, writes := new(exchange.Tally).Add(&c)
-	want := []exchange.Request{{"POST", "/orders", "{}", 0, 9, 201}, {"GET", "/orders", "", 2, 9, 404}, {"POST", "/orders", "{}", 3, 0, 0}}
+	want := []exchange.Request{
+		{Method: "POST", Target: "/orders", Body: "{}", Answered: 9, Status: 201},
+		{Method: "GET", Target: "/orders", At: 2, Answered: 9, Status: 404},
+		{Method: "POST", Target: "/orders", Body: "{}", At: 3},
+	}
 	if !slices.Equal(got, want) || !slices.Equal(writes, []time.Duration{0, 3}) {
 		t.Errorf("got %v with writes at %v", got, writes)
 	}

@@ -16,10 +16,14 @@ func failedWith(t *testing.T, o report.Options) *report.Report {
 	return r.Report
 }
 
+func envFlag(value string) report.Flag {
+	return report.Flag{Name: "env", Value: value, Form: report.Variable}
+}
+
 func TestASavedRunHasNoSecret(t *testing.T) {
 	t.Setenv("DB_PASSWORD", "sesame-of-the-shell")
-	lines := []report.Line{{Flags: []report.Flag{{"env", "TOKEN=sesame", report.Variable}}}, {Flags: []report.Flag{{"env", "DB=sesame-7", report.Variable}}},
-		{Flags: []report.Flag{{"env", "OPTS=--password sesame", report.Variable}}}, {Flags: []report.Flag{{Name: "value", Value: `{"password": "sesame"}`}}}}
+	lines := []report.Line{{Flags: []report.Flag{envFlag("TOKEN=sesame")}}, {Flags: []report.Flag{envFlag("DB=sesame-7")}},
+		{Flags: []report.Flag{envFlag("OPTS=--password sesame")}}, {Flags: []report.Flag{{Name: "value", Value: `{"password": "sesame"}`}}}}
 	for _, command := range []string{"app sesame-of-the-shell", "app --password sesame", "java -Dapi.key=sesame", "app postgres://shop:sesame@db", "mysql -psesame",
 		"curl -u shop:sesame", "curl -H 'X-Api-Key: sesame'", "env DB=sesame-7 app"} {
 		lines = append(lines, report.Line{Args: strings.Fields(command)}, report.Line{Flags: []report.Flag{{Name: "load-command", Value: command}}})
@@ -34,7 +38,7 @@ func TestASavedRunHasNoSecret(t *testing.T) {
 }
 
 func TestAShortCommandHasWhatItsSavedRunLacks(t *testing.T) {
-	line := report.Line{Command: "simrun try", Flags: []report.Flag{{Name: "in", Value: "orders"}, {"env", "DB=shop-7", report.Variable}}, Args: strings.Fields("-- java -cp target/* Billing")}
+	line := report.Line{Command: "simrun try", Flags: []report.Flag{{Name: "in", Value: "orders"}, envFlag("DB=shop-7")}, Args: strings.Fields("-- java -cp target/* Billing")}
 	first := failedWith(t, report.Options{Line: line, Artifacts: t.TempDir()})
 	match(t, first.VerboseText(), `\nlook: +simrun try --at end --on app-1 --shell --recorded \S+\n`)
 	match(t, first.ForTerminal(0).VerboseText(), `--shell --env '?DB=shop-7'? --recorded \S+\n`)

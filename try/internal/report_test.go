@@ -231,14 +231,14 @@ func TestAPassSaysHowMuchOfALoadWasSent(t *testing.T) {
 	}
 	rep, problems := concluded(t, withFile(), sent(300, 120), sent(280, 20))
 	wantGap(t, rep, "input-unsent", "lines of a.jsonl")
-	if want := []report.LoadFile{{"a.jsonl", 500, 300, 120}}; !slices.Equal(rep.LoadFiles, want) {
+	if want := []report.LoadFile{{File: "a.jsonl", Lines: 500, Sent: 300, InRounds: 120}}; !slices.Equal(rep.LoadFiles, want) {
 		t.Errorf("%v, want %v", rep.LoadFiles, want)
 	}
 	match(t, rep.VerboseText(), "first 120 ")
 	match(t, problems, "skipped: only the first 300 of the 500")
 
 	rep, problems = concluded(t, withFile(), sent(700, 700))
-	if !slices.Equal(rep.LoadFiles, []report.LoadFile{{"a.jsonl", 500, 500, 500}}) || problems != "" || strings.Contains(rep.Text(), "a.jsonl") {
+	if !slices.Equal(rep.LoadFiles, []report.LoadFile{{File: "a.jsonl", Lines: 500, Sent: 500, InRounds: 500}}) || problems != "" || strings.Contains(rep.Text(), "a.jsonl") {
 		t.Errorf("%v\n%s", rep.LoadFiles, rep.Text())
 	}
 

@@ -76,9 +76,9 @@ func TestSummaryHasTheThreadsThatTellMost(t *testing.T) {
 func TestIdleThreadsOfLibrariesHideNoWorker(t *testing.T) {
 	var threads []stacks.Thread
 	for _, name := range strings.Fields("a b c d e f") {
-		threads = append(threads, stacks.Thread{Name: name, Frames: []stacks.Frame{{name, stacks.Library}}})
+		threads = append(threads, stacks.Thread{Name: name, Frames: []stacks.Frame{{Text: name, Origin: stacks.Library}}})
 	}
-	threads = append(threads, stacks.Thread{Name: "task", Frames: []stacks.Frame{{"retry", stacks.Library}, {"put", stacks.Library}}})
+	threads = append(threads, stacks.Thread{Name: "task", Frames: []stacks.Frame{{Text: "retry", Origin: stacks.Library}, {Text: "put", Origin: stacks.Library}}})
 	if got := stacks.Summary(threads); got[0] != "  task" {
 		t.Error(got)
 	}
@@ -87,7 +87,7 @@ func TestIdleThreadsOfLibrariesHideNoWorker(t *testing.T) {
 func TestEachThreadInTheUsersCodeIsShown(t *testing.T) {
 	var threads []stacks.Thread
 	for _, name := range strings.Fields("a b c d e f g") {
-		threads = append(threads, stacks.Thread{Name: name, Frames: []stacks.Frame{{name, stacks.Own}}})
+		threads = append(threads, stacks.Thread{Name: name, Frames: []stacks.Frame{{Text: name, Origin: stacks.Own}}})
 	}
 	if got := stacks.Summary(threads); len(got) != 2*len(threads) {
 		t.Error(got)

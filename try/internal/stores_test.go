@@ -18,7 +18,7 @@ func TestAServerIsKnownByItsProgram(t *testing.T) {
 		"$P":  {"sh", "-c", `redis-server --requirepass "$P"`},
 		"":    {"redis-server", "--requirepass"},
 	} {
-		if s, _ := stores.Server([]string{"/bin/sh", "/bin/redis-server"}, command, 7); s != (stores.Store{stores.Redis, "/bin/redis-server", 7, password}) {
+		if s, _ := stores.Server([]string{"/bin/sh", "/bin/redis-server"}, command, 7); s != (stores.Store{Kind: stores.Redis, Program: "/bin/redis-server", Port: 7, Detail: password}) {
 			t.Errorf("%q: %+v", command, s)
 		}
 	}
@@ -26,7 +26,7 @@ func TestAServerIsKnownByItsProgram(t *testing.T) {
 
 func TestRowsBelongToTheTableBeforeThem(t *testing.T) {
 	got := stores.Rows([]string{"ok", "# empty", "# a.b", `{"n":1}`, "a warning", "# c", "{}"})
-	if !slices.Equal(got, []stores.Row{{"a.b", `{"n":1}`}, {"c", "{}"}}) {
+	if !slices.Equal(got, []stores.Row{{Table: "a.b", JSON: `{"n":1}`}, {Table: "c", JSON: "{}"}}) {
 		t.Error(got)
 	}
 }
