@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"trial/cmd/simrun/internal/bench"
+	"trial/cmd/simrun/bench"
 	"trial/internal/cli"
 	"trial/internal/file/atomicfile"
 	"trial/internal/text/amount"

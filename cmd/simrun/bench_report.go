@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/cmd/simrun/internal/bench"
+	"trial/cmd/simrun/bench"
 	"trial/internal/cli"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"trial/cmd/simrun/internal/check"
+	"trial/cmd/simrun/check"
 	"trial/host/clients"
 	"trial/internal/cli"
 	"trial/internal/text/escape"

@@ -14,7 +14,7 @@ import (
 func TestCheckOfASavedHistory(t *testing.T) {
 	dir := t.TempDir()
 	junit := filepath.Join(dir, "junit.xml")
-	code, out, errOut := simrun(t, "check", "internal/check/testdata/format-1.jsonl.gz", "--artifacts", dir, "--json", "--junit", junit)
+	code, out, errOut := simrun(t, "check", "check/testdata/format-1.jsonl.gz", "--artifacts", dir, "--json", "--junit", junit)
 	var r struct{ Verdict, Timeline string }
 	if err := json.Unmarshal([]byte(out), &r); code != cli.ExitPass || err != nil || r.Verdict != "pass" {
 		t.Fatalf("exit code %d, %v\n%s%s", code, err, out, errOut)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"trial/cmd/simrun/internal/bench"
+	"trial/cmd/simrun/bench"
 	"trial/internal/cli"
 	"trial/internal/file/input"
 	"trial/internal/machine/lessgc"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"trial/cmd/simrun/internal/bench"
+	"trial/cmd/simrun/bench"
 	"trial/cmd/simrun/internal/sizing"
 	"trial/internal/cli"
 	"trial/internal/file/input"

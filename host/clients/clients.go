@@ -7,7 +7,7 @@
 //   - a client that has ended has no connection and no timer
 //   - an error never contains a password or a key
 //
-// Not here: which workloads run, and what their results mean (cmd/simrun/internal/check and bench).
+// Not here: which workloads run, and what their results mean (cmd/simrun/check and bench).
 package clients
 
 import (

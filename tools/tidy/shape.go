@@ -72,7 +72,7 @@ func Supported(root string) (pkgs []string, err error) {
 
 // onlyForTrial reports whether users should not import a package although Go allows it.
 func onlyForTrial(pkg string, supported []string) bool {
-	return !under(pkg, supported...) && !under(pkg, "cmd/...", "examples/...") && !strings.Contains("/"+pkg+"/", "/internal/")
+	return !under(pkg, supported...) && !under(pkg, "cmd/simrun", "cmd/simtest", "examples/...") && !strings.Contains("/"+pkg+"/", "/internal/")
 }
 
 // selfExplaining are methods that are described by the interface that they implement.

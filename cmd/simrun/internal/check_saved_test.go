@@ -13,12 +13,12 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
-	"trial/cmd/simrun/internal/check"
+	"trial/cmd/simrun/check"
 	"trial/sim/report/timeline"
 )
 
 // A run on three brokers with min.insync.replicas=2, without faults. Do not write it again: later versions must read it.
-const formatOne = "check/testdata/format-1.jsonl.gz"
+const formatOne = "../check/testdata/format-1.jsonl.gz"
 
 func inFirstPartition(e *history.Event, topic check.Topic) bool {
 	return e.Topic == history.TopicID(topic.ID) && e.Partition == 0

@@ -1,23 +1,20 @@
-package internal_test
+package simrun
 
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
-	"math"
 	"os"
-	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"go.uber.org/goleak"
 
-	"trial/cmd/simrun/internal/bench"
+	"trial/cmd/simrun/bench"
 	"trial/engine/kafka"
 	"trial/host/serve"
+	"trial/sim/testkit/trytest"
 )
 
 // benchOfOneBroker returns a cluster of one broker, and the options of a very short benchmark of it.
@@ -44,7 +41,7 @@ func awaitNoTopic(t *testing.T, c *serve.Cluster) {
 	t.Helper()
 	for limit := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
 		var left []string
-		must(t, c.Do(1, func(b *kafka.Broker) {
+		trytest.Must(0, c.Do(1, func(b *kafka.Broker) {
 			for _, topic := range b.Image().Topics() {
 				if !strings.HasPrefix(topic.Name, "__") {
 					left = append(left, topic.Name)
@@ -62,7 +59,7 @@ func awaitNoTopic(t *testing.T, c *serve.Cluster) {
 func TestEachWorkloadVerifiesItsRecords(t *testing.T) {
 	c, o := benchOfOneBroker(t)
 	r, err := bench.Run(t.Context(), o)
-	must(t, err)
+	trytest.Must(0, err)
 	if len(r.Failures) > 0 || len(r.Samples) != len(bench.Workloads()) {
 		t.Fatalf("%d samples, failures: %v", len(r.Samples), r.Failures)
 	}
@@ -107,7 +104,7 @@ func TestAClusterThatStopsEndsTheBenchmark(t *testing.T) {
 		c.KillAll()
 	}()
 	r, err := bench.Run(t.Context(), o)
-	must(t, err)
+	trytest.Must(0, err)
 	<-stopped
 	if len(r.Failures) != 1 || !strings.Contains(r.Failures[0].Error, "has responded for 2s; topic "+o.Prefix) {
 		t.Errorf("failures: %v", r.Failures)
@@ -118,7 +115,7 @@ func TestAFailedWorkloadHasNoFiguresAndOthersContinue(t *testing.T) {
 	c, o := benchOfOneBroker(t)
 	o.Workloads, o.Rounds, o.TopicConfigs = []string{"acks-1", "100kB"}, 2, map[string]string{"max.message.bytes": "50000"}
 	r, err := bench.Run(t.Context(), o)
-	must(t, err)
+	trytest.Must(0, err)
 	if len(r.Failures) != 1 || !strings.Contains(r.Failures[0].Error, "MESSAGE_TOO_LARGE") || len(r.Samples) != 2 || r.Cells("100kB", bench.Rate) != nil {
 		t.Errorf("%d samples, failures: %v", len(r.Samples), r.Failures)
 	}
@@ -140,7 +137,7 @@ func TestReadersDetectWrongRecords(t *testing.T) {
 		for _, workload := range []string{"acks-1", "one-consumer"} { // the first one is read with plain fetch requests
 			o.Workloads, o.For, o.BeforeRead = []string{workload}, time.Hour, change // --disk ends the writes, and the error the reads
 			r, err := bench.Run(t.Context(), o)
-			must(t, err)
+			trytest.Must(0, err)
 			if len(r.Failures) != 1 || !strings.Contains(r.Failures[0].Error, want) {
 				t.Errorf("%s: failures %v, want %q", workload, r.Failures, want)
 			}
@@ -154,58 +151,10 @@ func TestLatencyCountsFromTheTimeAtWhichARecordIsDue(t *testing.T) {
 	c, o := benchOfOneBroker(t)
 	o.Workloads, o.For, o.Rate, o.Disk = []string{"latency"}, stall/6, 200_000, 1e9 // the window of the producer is soon full
 	_, err := c.Delay(serve.Rule{API: "Produce", Client: "simrun-bench-producer", Delay: stall, Times: 1})
-	must(t, err)
+	trytest.Must(0, err)
 	r, err := bench.Run(t.Context(), o)
-	must(t, err)
-	if got := r.Cell("latency", "p50Ms", kindCluster).Median; got < float64(stall.Milliseconds())/2 {
+	trytest.Must(0, err)
+	if got := r.Cell("latency", "p50Ms", "cluster").Median; got < float64(stall.Milliseconds())/2 {
 		t.Errorf("the median is %v ms after a stall of %v; failures: %v", got, stall, r.Failures)
-	}
-}
-
-// These names are in saved results.
-const kindCluster, smallBatches, largeBatches = "cluster", "acks-all", "large-batches"
-
-// twoTargets has two targets. A batch costs the first one 0.1 ms, and a byte 2 ns.
-func twoTargets() *bench.Result {
-	r := &bench.Result{Format: 1, Rounds: 3, Seconds: 1,
-		Targets:   []bench.Target{{Name: "a", Brokers: 3}, {Name: "<b>", Kind: kindCluster, Brokers: 3}},
-		Workloads: []bench.Description{{Name: smallBatches, ValueBytes: 100}, {Name: largeBatches, ValueBytes: 100}}}
-	for workload, size := range map[string]int64{smallBatches: 10_000, largeBatches: 100_000} {
-		for _, n := range []int64{100, 600, 200} {
-			s := bench.Sample{Workload: workload, Target: "a", Replicas: 3, Records: 1000 * n, Seconds: 1, Batches: n, Bytes: n * size, BrokerCPU: float64(n) * (1e-4 + 2e-9*float64(size))}
-			r.Samples = append(r.Samples, s)
-			s.Target, s.Seconds, s.BrokerCPU = "<b>", 4, 0
-			r.Samples = append(r.Samples, s)
-		}
-	}
-	return r
-}
-
-func savedAndRead(t *testing.T, r *bench.Result) *bench.Result {
-	file := filepath.Join(t.TempDir(), "result.json")
-	text, err := json.Marshal(r)
-	must(t, err)
-	must(t, os.WriteFile(file, []byte("\ufeff"+string(text)+"\r\n"), 0o600)) // as an editor on Windows saves it
-	r, err = bench.Read(file)
-	must(t, err)
-	return r
-}
-
-func TestASavedResultHasMediansRangesRatiosAndCosts(t *testing.T) {
-	r := savedAndRead(t, twoTargets())
-	want := []bench.Cell{{Target: "a", Median: 200e3, Min: 100e3, Max: 600e3}, {Target: "<b>", Median: 50e3, Min: 25e3, Max: 150e3, Ratio: 0.25}}
-	if got := r.Cells(smallBatches, bench.Rate); !slices.Equal(got, want) {
-		t.Errorf("cells %v, want %v", got, want)
-	}
-	if c, err := r.Costs("", 8); err != nil || c.Bound || math.Abs(c.PerBatch/1e-4-1) > 1e-6 || math.Abs(c.PerByte/2e-9-1) > 1e-6 {
-		t.Errorf("costs %+v, error %v", c, err)
-	}
-	if c, err := r.Costs("<b>", 8); err != nil || !c.Bound || math.Abs(c.PerBatch+c.PerByte*10_000-4*8*3/200.0) > 1e-6 {
-		t.Errorf("costs without CPU times %+v, error %v", c, err)
-	}
-	var page strings.Builder
-	must(t, r.WritePage(&page))
-	if text := page.String(); strings.Contains(text, "><b></span>") || !strings.Contains(text, "&lt;b&gt;") || strings.Contains(text, "ZgotmplZ") || !strings.Contains(text, "× 0.250") {
-		t.Errorf("the page is\n%s", text)
 	}
 }

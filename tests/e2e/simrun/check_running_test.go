@@ -1,4 +1,4 @@
-package internal_test
+package simrun
 
 import (
 	"context"
@@ -17,7 +17,7 @@ import (
 
 	"trial/checks/history"
 	"trial/client"
-	"trial/cmd/simrun/internal/check"
+	"trial/cmd/simrun/check"
 	"trial/engine/kafka"
 	"trial/host/clients"
 	"trial/host/serve"

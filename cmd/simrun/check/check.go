@@ -1,4 +1,4 @@
-// Package check runs workloads against a cluster that is already running, and judges their history by the black-box rules.
+// Package check (internal) runs workloads against a cluster that is already running, and judges their history by the black-box rules.
 //
 // # Invariants
 //

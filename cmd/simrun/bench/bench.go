@@ -1,5 +1,5 @@
-// Package bench measures the throughput, latency, CPU time and memory of Kafka clusters in real time. It starts the clusters
-// itself, or uses one that is running. The load comes from Trial's clients, which behave as Java's do.
+// Package bench (internal) measures the throughput, latency, CPU time and memory of Kafka clusters in real time. It starts the
+// clusters itself, or uses one that is running. The load comes from Trial's clients, which behave as Java's do.
 //
 // # Invariants
 //
