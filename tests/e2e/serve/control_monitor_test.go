@@ -239,6 +239,8 @@ func TestThePageShowsGroupsWhileBrokersFail(t *testing.T) {
 	if w := get(api, "view/records?topic=t&partition=17"); !strings.Contains(w.Body.String(), "no running broker") {
 		t.Errorf("records without a broker: %s", w.Body)
 	}
+	restart(t, c, 1) // otherwise each member would try for half a minute to leave its group
+	restart(t, c, 2)
 }
 
 func TestTheControlAPIRefusesOtherWebSites(t *testing.T) {
