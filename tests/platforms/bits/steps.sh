@@ -17,7 +17,8 @@ same_on_32_bits() {
 
 tests_on_32_bits() {
   GOARCH=386 go test ./engine/... ./client/... ./checks/... ./clock/virtual ./net/simnet ./disk/simdisk ./faults/... ./sim/... \
-    ./internal/kafka/... ./cmd/simrun/internal
+    ./internal/kafka/... &&
+    GOARCH=386 go test -run 'Model|Simulation|Disks|Cells|Derived' ./cmd/simrun
 }
 
 step same_on_32_bits 100

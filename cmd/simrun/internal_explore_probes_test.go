@@ -1,4 +1,4 @@
-package internal_test
+package main_test
 
 import (
 	"io/fs"
@@ -17,7 +17,7 @@ func TestProbesAreThoseOfTheCode(t *testing.T) {
 	call := regexp.MustCompile(`\.Probe\("([^"]+)"\)`)
 	var used []string
 	for _, dir := range []string{"engine/kafka", "client"} {
-		err := filepath.WalkDir(filepath.Join("../../..", dir), func(path string, d fs.DirEntry, err error) error {
+		err := filepath.WalkDir(filepath.Join("../..", dir), func(path string, d fs.DirEntry, err error) error {
 			if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 				return err
 			}

@@ -1,4 +1,4 @@
-package internal_test
+package main_test
 
 import (
 	"bytes"
@@ -18,7 +18,7 @@ import (
 )
 
 // A run on three brokers with min.insync.replicas=2, without faults. Do not write it again: later versions must read it.
-const formatOne = "../check/testdata/format-1.jsonl.gz"
+const formatOne = "check/testdata/format-1.jsonl.gz"
 
 func inFirstPartition(e *history.Event, topic check.Topic) bool {
 	return e.Topic == history.TopicID(topic.ID) && e.Partition == 0

@@ -1,4 +1,4 @@
-package internal_test
+package main_test
 
 import (
 	"bytes"
@@ -17,7 +17,7 @@ func TestManifestsAreThoseThatKubernetesChecks(t *testing.T) {
 		"services": {Completions: 20, Programs: true, Args: []string{"--try=compose.yaml"}, Images: "a=x@sha256:0,b=y@sha256:1", PullSecret: "registry"},
 	} {
 		var text bytes.Buffer
-		file := filepath.Join("hunt", "testdata", name+".yaml")
+		file := filepath.Join("internal", "hunt", "testdata", name+".yaml")
 		job.Image = "simrun:1"
 		err := job.Write(&text)
 		if err == nil && os.Getenv("UPDATE_GOLDEN") != "" {

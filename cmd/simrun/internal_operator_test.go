@@ -1,4 +1,4 @@
-package internal_test
+package main_test
 
 import (
 	"os"
@@ -20,7 +20,7 @@ func TestBrokersGetPortsOfTheirOwn(t *testing.T) {
 }
 
 func TestPasswordsStayAndTheConfigOverridesTheFiles(t *testing.T) {
-	files, err := planfile.Strimzi(nil, "--cluster", []string{"../../../sim/strimzi/testdata/shop-secure.yaml"})
+	files, err := planfile.Strimzi(nil, "--cluster", []string{"../../sim/strimzi/testdata/shop-secure.yaml"})
 	if err != nil {
 		t.Fatal(err)
 	}

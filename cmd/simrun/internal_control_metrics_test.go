@@ -1,4 +1,4 @@
-package internal_test
+package main_test
 
 import (
 	"context"
@@ -159,7 +159,7 @@ func TestValuesWhenABrokerStops(t *testing.T) {
 
 // The page has a row for each prefix, with the rest of the names.
 func TestThePageListsExactlyTheMetrics(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/reference/serve.md")
+	page, err := os.ReadFile("../../docs/reference/serve.md")
 	must(t, err)
 	_, section, _ := strings.Cut(string(page), "\n## Metrics\n")
 	listed := map[string]bool{}

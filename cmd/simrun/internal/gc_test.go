@@ -1,5 +1,0 @@
-package internal_test
-
-import "trial/internal/machine/lessgc"
-
-func init() { lessgc.Set() }
