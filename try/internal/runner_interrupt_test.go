@@ -43,7 +43,7 @@ func TestTryKeepsAFailureIfShrinkingIsInterrupted(t *testing.T) {
 	flags := spec.Flags{In: []string{"orders"}, Out: "invoices", Replicas: 1, Partitions: 1, Within: 8 * time.Second}
 	trial := trytest.Must(spec.OfCommand([]string{trytest.Must(os.Executable()), testapp.Service, "commit-first"}))
 	trytest.Must(0, flags.Apply(trial))
-	trial.Situations = []string{"app: kill after commit"}
+	trial.Faults, trial.Rounds = "crashes", 10
 	trytest.Must(0, trial.Complete())
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
