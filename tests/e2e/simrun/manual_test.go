@@ -15,14 +15,14 @@ func TestDocumentedCommandsPrintTheQuotedOutput(t *testing.T) {
 	reader.RunCommands(t, reader.EndToEnd, suite.Simrun(t))
 }
 
-// tests/platforms/tutorial has the whole trial, and the other pages.
+// tests/platforms/tutorial has all seeds, and the pages that continue in the module of the README.
 func TestAReaderFollowsTheREADME(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	r := reader.New(t)
 	r.Quick = true
 	r.HasBuilt(t, suite.Simrun(t))
-	r.FollowAfterREADME(t, "docs/guide/seeds.md", "docs/guide/simulated-clients.md")
+	r.Follow(t, suite.Path("README.md"))
 }
 
 func TestAReaderTestsTheirOwnSystem(t *testing.T) {

@@ -73,6 +73,7 @@ func TestACommandRunsInTheSuiteThatHasItsTools(t *testing.T) {
 		"simrun story acks":          {EndToEnd},
 		"simrun run --mutant REP-01": {Detection},
 		"simrun serve":               {EndToEnd, Kafka},
+		"go build -o a ./b":          {EndToEnd, Detection},
 		"kcat -L":                    {Kafka},
 		"simrun play":                nil,
 		"SIM_RUNS=9 go test -C tests ./e2e/simrun": nil,

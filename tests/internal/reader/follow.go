@@ -23,7 +23,8 @@ const allTests = "go test ./..."
 // randomSeeds begins the command of a page that tries many fresh seeds.
 const randomSeeds = "SIM_SEED=random SIM_RUNS=1000"
 
-const tryCommand = "simrun try "
+// firstRun ends the first command of the README. A step of .ci/run has more seeds.
+const firstRun = "./simrun run"
 
 // FollowWithApplication follows the last section of docs/start/go.md in an old project with a workspace and a vendor folder, whose files must not change.
 func FollowWithApplication(t *testing.T) {
@@ -42,7 +43,7 @@ func FollowWithApplication(t *testing.T) {
 // ofApplication matches the section of docs/start/go.md that begins in the reader's project, and not in the clone.
 var ofApplication = regexp.MustCompile("(?s)## Your own application.*?\n## ")
 
-// Follow does the steps of a page that begin in the clone. The commands with a report are the subtests failure, test, pass and quick.
+// Follow does the steps of a page that begin in the clone. The commands with a report are the subtests failure, test and pass.
 func (r *Reader) Follow(t *testing.T, file string) { r.follow(t, file, false) }
 
 // FollowAfterREADME follows the README, and then some pages that go on in its module.
@@ -76,10 +77,8 @@ func (r *Reader) follow(t *testing.T, file string, inApplication bool) {
 		case s.command == allTests:
 		case r.Quick && strings.Contains(s.command, randomSeeds): // a failure of CI must repeat
 			r.expect(t, step{command: strings.Replace(s.command, randomSeeds, "SIM_SEED=fixed SIM_RUNS=3", 1)})
-		case r.Quick && !s.fails && strings.Contains(s.command, tryCommand):
-			t.Run("quick", func(t *testing.T) { r.expectQuickPass(t, s) })
-		case r.Quick && fuzzing.MatchString(s.command):
-			r.expect(t, step{command: fuzzing.ReplaceAllString(s.command, "-run $1")})
+		case r.Quick && strings.HasSuffix(s.command, firstRun):
+			r.expect(t, step{command: fmt.Sprint(s.command, " --seeds ", fewSeeds)})
 		case strings.HasPrefix(s.quote, goFailure):
 			t.Run("replay", func(t *testing.T) { r.expectGoFailure(t, s, file) })
 		case s.quote == "" && !s.fails:
@@ -98,9 +97,6 @@ func (r *Reader) follow(t *testing.T, file string, inApplication bool) {
 		}
 	}
 }
-
-// fuzzing matches the flags that make go test compile all packages again, for coverage.
-var fuzzing = regexp.MustCompile(`-fuzz (\w+) -fuzztime \w+`)
 
 // goFailure begins the output of a failed test of simtest.Run.
 const goFailure = "--- FAIL: "
@@ -136,7 +132,7 @@ func subtest(s step) string {
 
 // Reader has a shell, which begins in a folder that stands for the clone.
 type Reader struct {
-	Quick bool // a trial that must pass has only the quick list of situations, and a fuzz test only its first inputs
+	Quick bool // commands with hundreds of seeds get only a few
 
 	in        io.Writer
 	out       *bufio.Reader
@@ -190,10 +186,9 @@ func New(t *testing.T) *Reader {
 	return r
 }
 
-// HasBuilt puts a copy of simrun into the clone. If it is up to date, the reader's go build need not link it again. rapid gets a few
-// fixed cases.
+// HasBuilt puts a copy of simrun into the clone. If it is up to date, the reader's go build need not link it again.
 func (r *Reader) HasBuilt(t *testing.T, simrun string) {
-	r.expect(t, step{command: "cp '" + simrun + `' simrun && export GOFLAGS="$GOFLAGS -buildvcs=false" RAPID_SEED=1 RAPID_CHECKS=10`})
+	r.expect(t, step{command: "cp '" + simrun + `' simrun && export GOFLAGS="$GOFLAGS -buildvcs=false"`})
 }
 
 // expect runs the command of a step, checks its status, and returns its output.
@@ -212,18 +207,6 @@ func (r *Reader) expect(t *testing.T, s step) string {
 	}
 	t.Logf("%.0f s: %s\n%s", time.Since(begun).Seconds(), s.command, output)
 	return output
-}
-
-// ofWholeList matches the lines of a quoted pass that report on situations outside the quick list.
-var ofWholeList = regexp.MustCompile(`(?m)^(note|waited): .*\n`)
-
-// expectQuickPass tries only the quick list, which has the situations that find the mistakes of the pages.
-func (r *Reader) expectQuickPass(t *testing.T, s step) {
-	s.command = strings.Replace(s.command, tryCommand, tryCommand+"--situations quick ", 1)
-	parts := missing(ofWholeList.ReplaceAllString(s.quote, ""), r.expect(t, s))
-	if len(parts) > 0 {
-		t.Errorf("%s does not print %q", s.command, parts)
-	}
 }
 
 // asPrinted gives the paths in an output the home folder of a reader.

@@ -47,6 +47,9 @@ var notRun = map[string]string{
 // benchmarks lists the commands without mutants that belong to Detection.
 var benchmarks = map[string]string{
 	"SIM_SEED=random SIM_RUNS=1000 go test ./examples/cluster -run AtLeastOnce$": "a thousand seeds",
+
+	"simrun why --in orders --out invoices --seed 1 --faults '4.539s kill app-1 after commit for 0.9s' -- ./billing": "dozens of replays; tests/e2e/try has a short search",
+	"simrun try --in orders --out labels -- ./shipping":                                                              "it searches for the bug of an example, and shrinks it",
 }
 
 var (
@@ -75,9 +78,9 @@ func (c quoted) suite() Suite {
 	return EndToEnd
 }
 
-// runsIn reports whether a suite runs the command. The clients of Kafka need the brokers of their page, too.
+// runsIn reports whether a suite runs the command. The clients of Kafka also need the brokers of their page, and searches its programs.
 func (c quoted) runsIn(s Suite) bool {
-	return c.whyNotRun() == "" && (c.suite() == s || s == Kafka && c.serves())
+	return c.whyNotRun() == "" && (c.suite() == s || s == Kafka && c.serves() || s == Detection && goBuild.MatchString(c.cmd))
 }
 
 func (c quoted) serves() bool { return strings.HasPrefix(c.cmd, "simrun serve") }
