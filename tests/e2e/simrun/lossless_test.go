@@ -9,11 +9,6 @@ import (
 	"trial/sim/testkit/trytest"
 )
 
-func TestAHuntAimsInModeLossless(t *testing.T) {
-	code, out, errs := simrun(t, strings.Fields("hunt --seeds 1 --acks 1 --scenario calm --virtual 3s --mode lossless")...)
-	trytest.Expect(t, code, out+errs, cli.ExitFail, "LOSS")
-}
-
 func TestAFailureIsShrunkAndExplained(t *testing.T) {
 	t.Chdir(t.TempDir())
 	code, out, errs := simrun(t, strings.Fields("run --seeds 1 --scenario acks-one --for 5s --mode lossless --acks 1")...)

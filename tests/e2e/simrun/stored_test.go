@@ -92,6 +92,9 @@ func TestStoredBaselinesAcceptAndRejectWhatTheyDid(t *testing.T) {
 		accepted := with(format + "/accepted.yaml")
 		cases = append(cases, storedCase{format + "/listed", accepted + "--situations 'app: kill after commit' billing.yaml", cli.ExitPass,
 			"accepted: [{reason: the loss is known, runs: '>0'}]"})
+		if format != "exact" { // one format suffices to show that a run with 8 brokers and 30 partitions hides nothing
+			accepted = "echo 'kafka: {brokers: 3}' >>billing.yaml && " + accepted + "--partitions 4 "
+		}
 		other := storedCase{format + "/unlisted", accepted + "--situations 'app: power failure after commit' billing.yaml", cli.ExitFail, lostRecord}
 		if format == "wide" { // it lists no scenarios
 			other.exit, other.want = cli.ExitPass, "accepted: [{runs: '>0'}], remarks: [{code: old-baseline}]"
@@ -160,8 +163,8 @@ func TestStoredEngineDescriptionsRun(t *testing.T) {
 		openStored(t, "engines/serve").Expect("replay one.plan --engine forgets.yaml", cli.ExitFail, "L3")
 	})
 	t.Run("beside a service", func(t *testing.T) {
-		code, stdout, stderr := openStored(t, "engines").Shell(tryJSON + "serve/trial.yaml")
-		trytest.ExpectJSON(t, code, stderr+stdout, cli.ExitFail, "engine: ~serve.yaml", lostRecord)
+		code, stdout, stderr := openStored(t, "engines").Shell(tryJSON + "--within 90s serve/trial.yaml") // saves 15 virtual minutes
+		trytest.ExpectJSON(t, code, stderr+stdout, cli.ExitFail, "engine: ~serve.yaml, promises: [~^at-least-once]", lostRecord)
 	})
 	t.Run("with services and a baseline", func(t *testing.T) {
 		f := openStored(t, "engines/with-services")
