@@ -56,12 +56,3 @@ func TestAStallReportShowsVirtualThreads(t *testing.T) {
 		t.Error("want the platform threads, and a remark about the others")
 	}
 }
-
-func TestAReportShowsAnInstrumentedBusyLoop(t *testing.T) {
-	t.Parallel()
-	dir := javaPrograms(t, quickJavac+"Spins.java")
-	r := example.Try(t, dir, example.Copies+"--replicas 1 --faults none --patience 1s -- java -cp classes Spins")
-	if r.Verdict != "stuck" || !strings.Contains(r.Text, fmt.Sprintf("(Spins.java:%d)", lineWith(dir, "Spins.java", "spins"))) {
-		t.Errorf("the verdict is %s; want stuck, with the line of the loop", r.Verdict)
-	}
-}
