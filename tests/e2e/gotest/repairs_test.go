@@ -94,7 +94,7 @@ const stalledInOutage = "stands still while one broker is away"
 func rerun(t *testing.T, test string, env ...string) (string, overview.Doc) {
 	t.Helper()
 	cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^"+test+"$", "-test.artifacts", "-test.outputdir="+t.TempDir())
-	cmd.Env = append(os.Environ(), env...)
+	cmd.Env = slices.Concat(os.Environ(), env, []string{"GOMAXPROCS=1"}) // a single run gains nothing from idle threads
 	out, err := cmd.CombinedOutput()
 	file := regexp.MustCompile(` report: (.*)`).FindSubmatch(out)
 	if file == nil {

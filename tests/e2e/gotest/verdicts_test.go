@@ -25,9 +25,10 @@ func TestPlainGoTestInAnotherModule(t *testing.T) {
 	m.Subtest(t, "accepted", accepted)
 }
 
+// tests/detection/gotests tries each row in each way.
 func oneVerdict(t *testing.T, m usertest.Folder) {
-	m.OneVerdict(t, usertest.Verdicts[:1], usertest.Ways...)
-	m.OneVerdict(t, usertest.Verdicts[1:2], "TestRapid", "FuzzLive", "TestTry") // failures has Live, and stored_test.go has Run
+	m.OneVerdict(t, usertest.Verdicts[:1], "TestRun", "TestLive", "TestTry") // tests/e2e/api has passes of rapid and the fuzzer
+	m.OneVerdict(t, usertest.Verdicts[1:2], "FuzzLive", "TestTry")           // failures has Live, and stored_test.go has Run and rapid
 	m.OneVerdict(t, usertest.Verdicts[2:3], usertest.Ways...)
 	m.OneVerdict(t, usertest.Verdicts[3:], "TestRun")
 }
