@@ -2,6 +2,10 @@
 package source
 
 import (
+	"go/ast"
+	"go/build"
+	"go/parser"
+	"go/token"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -147,16 +151,29 @@ func TestAllButTheRealEdgeBuildsForWasm(t *testing.T) {
 	}
 }
 
-// wrongForWasm lists the reasons why packages or their dependencies cannot be built for wasm.
+// wrongForWasm lists the reasons why packages or their dependencies cannot be built for wasm. It checks only the declarations of the
+// standard library, and ignores the type errors that this causes.
 func wrongForWasm(root string, pkgs ...string) (found []string, err error) {
+	standard := filepath.Join(build.Default.GOROOT, "src") + string(filepath.Separator)
 	loaded, err := packages.Load(&packages.Config{
 		Dir: root, Env: append(os.Environ(), "GOOS=js", "GOARCH=wasm", "CGO_ENABLED=0"),
 		Mode: packages.NeedName | packages.NeedFiles | packages.NeedCompiledGoFiles | packages.NeedImports | packages.NeedDeps |
-			packages.NeedTypes | packages.NeedTypesSizes | packages.NeedSyntax,
+			packages.NeedTypes | packages.NeedTypesSizes | packages.NeedSyntax | packages.NeedModule,
+		ParseFile: func(set *token.FileSet, name string, text []byte) (*ast.File, error) {
+			f, err := parser.ParseFile(set, name, text, parser.SkipObjectResolution)
+			for _, d := range f.Decls {
+				if function, ok := d.(*ast.FuncDecl); ok && strings.HasPrefix(name, standard) {
+					function.Body = nil
+				}
+			}
+			return f, err
+		},
 	}, pkgs...)
 	packages.Visit(loaded, nil, func(p *packages.Package) {
 		for _, e := range p.Errors {
-			found = append(found, e.Error())
+			if p.Module != nil || e.Kind != packages.TypeError {
+				found = append(found, e.Error())
+			}
 		}
 	})
 	return found, err

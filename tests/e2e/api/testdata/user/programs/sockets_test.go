@@ -1,4 +1,4 @@
-package shop
+package programs
 
 import (
 	"errors"
@@ -21,6 +21,8 @@ func TestARecordOnSocketsSurvivesARestart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	equal(t, "the error after the restart", client.ProduceSync(t.Context(), second).FirstErr(), nil)
-	equal(t, "the offsets", []int64{first.Offset, second.Offset}, []int64{0, 1})
+	err = client.ProduceSync(t.Context(), second).FirstErr()
+	if err != nil || first.Offset != 0 || second.Offset != 1 {
+		t.Errorf("the offsets are %d and %d, want 0 and 1; after the restart: %v", first.Offset, second.Offset, err)
+	}
 }
