@@ -8,13 +8,15 @@ export GOGC=${GOGC:-400}
 
 # Most of the time is for compiling. No step needs debug information, and go vet has a step of its own. The flags
 # also hold for the go commands that tests start. The compiler collects no garbage below 1 GB and has one thread, because
-# other packages keep the cores busy; that saves a third of its time. Without inlining, the large client libraries that tests
-# use compile in half the time, and our own packages in a quarter less. Those that a simulation spends its time in keep it.
+# other packages keep the cores busy; that saves a third of its time. Without inlining, a package compiles in a quarter to half
+# less time. Those that a simulation spends its time in keep it, or each run would take a fifth longer.
 quick='-dwarf=false -d=gcstart=1024 -c=1'
 export GOFLAGS="${GOFLAGS:-} -vet=off -ldflags=-w '-gcflags=all=$quick'"
 GOFLAGS+=' -timeout=30m' # on a slow machine the largest package can need more than Go's ten minutes
-for packages in github.com/twmb/franz-go/pkg/kgo github.com/twmb/franz-go/pkg/kadm github.com/IBM/sarama \
-  trial/{cmd,host,tests,tools,try}/... trial/sim/{brokers,lessons,linux,report,service,strimzi}/...; do
+for packages in github.com/twmb/franz-go/pkg/{kadm,kgo,sr} github.com/IBM/sarama {go.etcd.io,google.golang.org,mvdan.cc,pgregory.net}/... \
+  github.com/{bufbuild,compose-spec,expr-lang,go-jose,google,pandatix,prometheus,rhysd,santhosh-tekuri,spf13,twmb/avro}/... go.yaml.in/yaml/v4/... \
+  trial/{client/workload,cmd,host,tests,tools,try}/... trial/sim/cluster/{compare,plan,scenario,scripted,shrink,situation}/... \
+  trial/sim/{brokers,bubble,lessons,linux,report,service,simtest/gen,strimzi,testkit}/...; do
   GOFLAGS+=" '-gcflags=$packages=$quick -l'"
 done
 
