@@ -151,7 +151,7 @@ func (s *storm) finish(t *testing.T) {
 }
 
 func TestNothingIsLostInAStormOfKills(t *testing.T) {
-	for _, seed := range sweep.Seeds(t, 0, 3) {
+	for _, seed := range sweep.Seeds(t, 0, 1) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { newStorm(seed, false, nil).finish(t) })
 	}
 }

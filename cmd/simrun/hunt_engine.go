@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"io"
 
-	"trial/cmd/simrun/internal/explore"
+	"trial/cmd/simrun/explore"
 	"trial/internal/file/input"
 	"trial/sim/cluster/scenario"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/checks"
-	"trial/cmd/simrun/internal/explore"
+	"trial/cmd/simrun/explore"
 	"trial/cmd/simrun/internal/hunt"
 	"trial/internal/cli"
 	"trial/internal/data/xslices"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"trial/cmd/simrun/internal/explore"
+	"trial/cmd/simrun/explore"
 	"trial/internal/data/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/cmd/simrun/internal/explore"
+	"trial/cmd/simrun/explore"
 	"trial/cmd/simrun/internal/hunt"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/cmd/simrun/internal/explore"
+	"trial/cmd/simrun/explore"
 	"trial/cmd/simrun/internal/hunt"
 	"trial/engine"
 	"trial/engine/kafka"

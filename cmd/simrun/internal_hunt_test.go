@@ -10,7 +10,7 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/cmd/simrun/internal/explore"
+	"trial/cmd/simrun/explore"
 	"trial/cmd/simrun/internal/hunt"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/cmd/simrun/bench"
-	"trial/cmd/simrun/internal/sizing"
+	"trial/cmd/simrun/sizing"
 	"trial/internal/cli"
 	"trial/internal/file/input"
 	"trial/internal/text/amount"

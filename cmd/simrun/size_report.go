@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/cmd/simrun/internal/sizing"
+	"trial/cmd/simrun/sizing"
 	"trial/internal/cli"
 	"trial/internal/text/amount"
 )

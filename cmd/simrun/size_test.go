@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/cmd/simrun/internal/sizing"
+	"trial/cmd/simrun/sizing"
 	"trial/internal/cli"
 	"trial/sim/testkit/trytest"
 )

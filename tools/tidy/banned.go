@@ -12,7 +12,7 @@ import (
 // unordered map there would make seeds impossible to replay.
 var deterministic = []string{
 	"clock", "clock/virtual", "engine", "sim/testkit/echo", "engine/kafka/...", "client/...", "net/simnet", "disk/ext4", "disk/simdisk", "faults/...",
-	"checks", "checks/...", "sim", "sim/climate", "sim/inject", "sim/cluster/...", "sim/brokers/internal/observe", "sim/service", "sim/trialrun", "internal/data/linsearch", "internal/kafka/record", "internal/kafka/record/codec", "internal/kafka/wire", "internal/must", "internal/kafka/javahash", "internal/mutant", "cmd/simrun/internal/explore",
+	"checks", "checks/...", "sim", "sim/climate", "sim/inject", "sim/cluster/...", "sim/brokers/internal/observe", "sim/service", "sim/trialrun", "internal/data/linsearch", "internal/kafka/record", "internal/kafka/record/codec", "internal/kafka/wire", "internal/must", "internal/kafka/javahash", "internal/mutant", "cmd/simrun/explore",
 }
 
 // isDeterministic excludes wiretap, which also decodes the traffic of processes that run in real time.

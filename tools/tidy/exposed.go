@@ -15,7 +15,7 @@ var insides = []string{"engine/kafka/control/...", "engine/kafka/plog", "engine/
 // features are no part of the supported API, although commands and suites must be able to import them.
 var features = []string{"sim/brokers/...", "sim/detruntime", "sim/kafkadist", "sim/lessons/...", "sim/linux/...", "sim/page", "sim/report/...",
 	"sim/service/...", "sim/testkit/...", "sim/verdict", "host/clientfile", "host/configfile", "host/kafkaenv", "checks/wiretap", "engine/timers",
-	"cmd/simrun/bench", "cmd/simrun/check"}
+	"cmd/simrun/bench", "cmd/simrun/check", "cmd/simrun/explore", "cmd/simrun/sizing"}
 
 // tapOf gives the tap of a run to sim/bubble and sim/simtest. It is a function so that no type for users shows the tap.
 var tapOf = Module + "/sim/cluster/run.TapOf"

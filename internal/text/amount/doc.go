@@ -4,5 +4,5 @@
 //
 //   - a number without a unit is an error
 //
-// Not here: the size of a cluster (cmd/simrun/internal/sizing).
+// Not here: the size of a cluster (cmd/simrun/sizing).
 package amount

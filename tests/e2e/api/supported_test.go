@@ -14,7 +14,7 @@ import (
 
 // inModule matches the examples that are part of Trial's own module, where they could import internal packages.
 var inModule = []string{
-	"examples/cluster/*.go", "examples/designs/*.go", "examples/property/*.go", "sim/cluster/example_test.go", "sim/simtest/example_*_test.go",
+	"examples/cluster/*.go", "examples/cluster/*.go", "examples/property/*.go", "sim/cluster/example_test.go", "sim/simtest/example_*_test.go",
 	"sim/bubble/example_test.go", "sim/simtest/kfake_test.go", "tests/e2e/bubble/kfake_*_test.go",
 }
 

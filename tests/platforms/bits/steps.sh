@@ -18,7 +18,7 @@ same_on_32_bits() {
 tests_on_32_bits() {
   GOARCH=386 go test ./engine/... ./client/... ./checks/... ./clock/virtual ./net/simnet ./disk/simdisk ./faults/... ./sim/... \
     ./internal/kafka/... &&
-    GOARCH=386 go test -run 'Model|Simulation|Disks|Cells|Derived' ./cmd/simrun
+    GOARCH=386 go test -run Cells ./cmd/simrun && GOARCH=386 go test -C tests ./e2e/cluster ./e2e/reports
 }
 
 step same_on_32_bits 100

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"trial/cmd/simrun/internal/explore"
+	"trial/cmd/simrun/explore"
 	"trial/cmd/simrun/internal/planfile"
 	"trial/internal/file/atomicfile"
 	"trial/internal/file/input"

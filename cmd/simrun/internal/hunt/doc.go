@@ -16,5 +16,5 @@
 //   - every file of a corpus is complete at every instant
 //   - a Report names what it lacks: parts without an end or without output, and runs whose lines are lost
 //
-// Not here: the choice of plans (cmd/simrun/internal/explore), and flags, text and JSON lines (cmd/simrun).
+// Not here: the choice of plans (cmd/simrun/explore), and flags, text and JSON lines (cmd/simrun).
 package hunt

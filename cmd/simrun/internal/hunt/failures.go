@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/cmd/simrun/internal/explore"
+	"trial/cmd/simrun/explore"
 	"trial/internal/data/xslices"
 	"trial/internal/machine/parallel"
 	"trial/sim/brokers"

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"trial/checks"
-	"trial/cmd/simrun/internal/explore"
+	"trial/cmd/simrun/explore"
 	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"

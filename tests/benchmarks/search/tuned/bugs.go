@@ -32,7 +32,7 @@ var Bugs = []bug.Bug{
 		Witness: "16s stop service 2 for 20s; 17s kill service 1 after commit for 1s"},
 	{Name: "retries-in-memory", Source: "docs/guide/go-tests.md", Ordered: true, Test: service(retriesInMemory),
 		Witness: "5s cut service 1 | rest for 1s; 9s kill service 1 for 1s"},
-	{Name: "stale-cache", Source: "examples/designs/offsets_test.go", Ordered: true, Test: service(staleCache),
+	{Name: "stale-cache", Source: "examples/cluster/offsets_test.go", Ordered: true, Test: service(staleCache),
 		Witness: "5s stop service 2 for 5s; 20s stop service 2 for 5s"},
 }
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/cmd/simrun/internal/explore"
+	"trial/cmd/simrun/explore"
 )
 
 // The table has every probe of the engine and the clients, with its description.

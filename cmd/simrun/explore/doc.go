@@ -1,4 +1,4 @@
-// Package explore chooses the plans of a hunt: stored ones, new seeds, and plans whose situations follow from earlier runs. It also
+// Package explore (internal) chooses the plans of a hunt: stored ones, new seeds, and plans whose situations follow from earlier runs. It also
 // decides which plans are worth keeping.
 //
 // # Invariants

@@ -1,4 +1,4 @@
-package designs
+package cluster
 
 import (
 	"cmp"
@@ -84,9 +84,7 @@ var invoicingConfig = simtest.Config{
 }
 
 func TestStateFromACompactedTopic(t *testing.T) {
-	cfg := invoicingConfig
-	cfg.Seeds = 1 // SIM_RUNS=20 runs more
-	simtest.Run(t, cfg, func(c *simtest.Cluster) { invoicing(c, false) })
+	simtest.Run(t, invoicingConfig, func(c *simtest.Cluster) { invoicing(c, false) })
 }
 
 func TestAShortRestoreRepeatsNumbers(t *testing.T) {

@@ -1,4 +1,4 @@
-package designs
+package cluster
 
 import (
 	"context"
@@ -59,9 +59,7 @@ func storedOffset(tx *simtest.Tx, part simtest.TopicPartition) int64 {
 var ledgerConfig = simtest.Config{Topics: []simtest.Topic{{Name: "payments", Partitions: 4}}, Faults: simtest.Everywhere}
 
 func TestOffsetsInTheDatabase(t *testing.T) {
-	cfg := ledgerConfig
-	cfg.Seeds = 1 // SIM_RUNS=20 runs more
-	simtest.Run(t, cfg, func(c *simtest.Cluster) { ledger(c, true) })
+	simtest.Run(t, ledgerConfig, func(c *simtest.Cluster) { ledger(c, true) })
 }
 
 func TestUncheckedOffsetsPostTwice(t *testing.T) {

@@ -1,11 +1,11 @@
-package main_test
+package cluster_test
 
 import (
 	"fmt"
 	"strings"
 	"testing"
 
-	"trial/cmd/simrun/internal/sizing"
+	"trial/cmd/simrun/sizing"
 	"trial/engine"
 	"trial/sim/testkit/sweep"
 )

@@ -1,9 +1,9 @@
-package main_test
+package cluster_test
 
 import (
 	"testing"
 
-	"trial/cmd/simrun/internal/explore"
+	"trial/cmd/simrun/explore"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"

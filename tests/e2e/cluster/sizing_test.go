@@ -1,4 +1,4 @@
-package main_test
+package cluster_test
 
 import (
 	"fmt"
@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/cmd/simrun/internal/sizing"
+	"trial/cmd/simrun/sizing"
 )
 
 func usualMachine() sizing.Machine {

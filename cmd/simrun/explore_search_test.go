@@ -5,7 +5,7 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/cmd/simrun/internal/explore"
+	"trial/cmd/simrun/explore"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 )

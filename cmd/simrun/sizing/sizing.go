@@ -1,4 +1,4 @@
-// Package sizing computes how many partitions, brokers and disks a load needs, and which resource is the
+// Package sizing (internal) computes how many partitions, brokers and disks a load needs, and which resource is the
 // limit. It checks the answer with a simulated cluster of the same shape.
 //
 // # Invariants
