@@ -9,7 +9,7 @@ import (
 )
 
 func TestFailuresWithOneMistakeAreReportedOnce(t *testing.T) {
-	tr := &trial{spec: stand{}.spec(t)}
+	tr := &trial{spec: stand{faults: "1s kill app-2 for 1s"}.spec(t)}
 	of := func(kind promise.Symptom, faults string) promise.Mistake {
 		schedule, err := service.ParseSchedule(faults, tr.spec.CheckFault)
 		if err != nil {

@@ -119,6 +119,9 @@ func (t *trial) newRun(ctx context.Context, a attempt) *run {
 	if len(t.o.Mistakes.Accepted()) > 0 || a.Surveys || a.Seeks != nil {
 		r.w.Tolerates, r.sources = r.accepts, report.NewSources(t.spec)
 	}
+	if t.onRun != nil {
+		t.onRun(r)
+	}
 	return r
 }
 

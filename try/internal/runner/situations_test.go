@@ -92,9 +92,10 @@ func TestOnlyHarmlessEventsAreGenerated(t *testing.T) {
 		"a file":           {stand{lines: 3}, []string{"add-partitions", "add-topics", "repeated-record", "tombstone", "malformed-record", "oversized-record", "delete-records", "burst", "large-records", "transactions"}},
 	} {
 		var lacks []string
+		harmless := c.spec(t).HarmlessEvents()
 		described := []faults.Action{service.HotKey, service.ConcurrentCopies, service.ReversedParts, service.AbortedRecord, service.Compaction} // see TestEventsOfInputFollowTheDescription
 		for _, event := range service.Events() {
-			if !slices.Contains(c.spec(t).HarmlessEvents(), event) && !slices.Contains(described, event) && event != service.EndHalfLoad {
+			if !slices.Contains(harmless, event) && !slices.Contains(described, event) && event != service.EndHalfLoad {
 				lacks = append(lacks, string(event))
 			}
 		}

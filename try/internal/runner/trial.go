@@ -104,6 +104,8 @@ type trial struct {
 	read       readFiles
 	// shapedReferences has the references of other shapes; see referencesFor.
 	shapedReferences sync.Map
+	// onRun, unless it is nil, gets each run before its world opens. Tests attach scripted services there.
+	onRun func(*run)
 }
 
 func newTrial(ctx context.Context, s *spec.Spec, o Options) *trial {
