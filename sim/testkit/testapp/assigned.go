@@ -51,26 +51,19 @@ func (s testService) runSink(every time.Duration) {
 	cl := fatal(kgo.NewClient(kgo.SeedBrokers(strings.Split(os.Getenv("KAFKA_BOOTSTRAP_SERVERS"), ",")...), kgo.MaxVersions(kversion.V3_7_0())))
 	next := max(committedOffset(cl), 0)
 	cl.AddConsumePartitions(map[string]map[int32]kgo.Offset{"orders": {0: kgo.NewOffset().At(next)}})
-	var batch []*kgo.Record
-	write := func() {
-		fatal(0, cl.ProduceSync(context.Background(), batch...).FirstErr())
-		batch = nil
-	}
 	for {
+		var batch []*kgo.Record
 		turn, cancel := context.WithTimeout(context.Background(), every)
-		for turn.Err() == nil && !(s.is("counts") && len(batch) == 10) {
+		for turn.Err() == nil {
 			for _, order := range cl.PollRecords(turn, 1).Records() {
 				batch, next = append(batch, &kgo.Record{Topic: "invoices", Key: order.Key, Value: order.Key}), order.Offset+1
-			}
-			if s.is("writes-at-once") {
-				write()
 			}
 		}
 		cancel()
 		if s.is("early") {
 			commitOffset(cl, next)
 		}
-		write()
+		fatal(0, cl.ProduceSync(context.Background(), batch...).FirstErr())
 		commitOffset(cl, next)
 	}
 }

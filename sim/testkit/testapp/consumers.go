@@ -53,20 +53,16 @@ func (s testService) withHabit(ctx context.Context, cl *kgo.Client) {
 	for count := 0; ctx.Err() == nil; {
 		orders := cl.PollRecords(ctx, 200).Records()
 		for _, order := range orders {
-			if s.is("late-batch") && string(order.Key) == seldomID {
-				due = time.Now().Add(5 * time.Minute)
-				time.AfterFunc(time.Until(due), func() { s.process(cl, order) })
-			} else if s.is("seeks-back") && string(order.Key) == seldomID {
+			if s.is("seeks-back") && string(order.Key) == seldomID {
 				fmt.Println("error: no such account")
 				due = time.Now()
 				cl.SetOffsets(map[string]map[int32]kgo.EpochOffset{order.Topic: {order.Partition: {Epoch: -1, Offset: order.Offset}}})
-			} else if s.is("drops") && string(order.Key) == seldomID {
-				continue
+				break
 			} else if order.Topic == "orders" || !s.is("one-handler") {
 				s.process(cl, order)
 			}
 		}
-		if time.Since(due) > time.Second || s.is("commits") {
+		if time.Since(due) > time.Second {
 			_ = cl.CommitRecords(context.Background(), orders...)
 		}
 		count += len(orders)

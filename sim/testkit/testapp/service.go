@@ -243,8 +243,6 @@ func (s testService) process(cl *kgo.Client, order *kgo.Record) {
 		return
 	case s.is("needs-all"):
 		awaitBrokers()
-	case s.is("slow"):
-		time.Sleep(time.Second)
 	case s.is("hoards"):
 		hoard = append(hoard, bytes.Repeat(order.Value, 10))
 	case s.is("skips-errors"):
@@ -284,8 +282,6 @@ func (s testService) process(cl *kgo.Client, order *kgo.Record) {
 		for done := s.call(order); !done; done = s.call(order) {
 			time.Sleep(time.Second)
 		}
-		return
-	case s.is("skips-tombstones") && order.Value == nil:
 		return
 	case s.is("table"): // a row has the key and the value of an order, until a tombstone deletes it
 		text, _ := os.ReadFile("data/rows")

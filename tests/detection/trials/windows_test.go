@@ -21,6 +21,7 @@ func TestTryKillsInTheWindowsOfOtherEffects(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	for _, x := range []struct{ service, flags, faults, want string }{
+		{"", "--out,invoices,--within,90s", "crashes", "broken: {cause: early-release, events: [{kind: committed, wrong: true}]}, replay: '~sudden-kill app-. after commit'"},
 		{"share", "--out,invoices", "crashes", "broken: {cause: early-release, events: [{kind: share-ack, outcome: accept}]}"},
 		{"print", `--lines,charged (\S+)`, "crashes", "broken: {kind: lost, affected: 1}"},
 		{"call keyed", "--calls,/,--promise,once", "crashes", "broken: {kind: repeated}"},

@@ -94,7 +94,7 @@ func TestTryKeepsSecretsOutOfItsFiles(t *testing.T) {
 	t.Setenv("INHERITED_TOKEN", "secret-two")
 	dir := t.TempDir()
 	args := func(variables ...string) []string {
-		args := []string{"try", "--in", "orders", "--out", "invoices", "--faults", "none", "--artifacts", dir, "--junit", dir + "/junit.xml", "-e", "MODE=fast"}
+		args := []string{"try", "--in", "orders", "--out", "invoices", "--replicas=1", "--faults", "none", "--artifacts", dir, "--junit", dir + "/junit.xml", "-e", "MODE=fast"}
 		return append(append(args, variables...), "--", "sh", "-c", "echo $DB_PASSWORD $0; exit 1", "secret-two")
 	}
 	given := []string{"-e", "DB_PASSWORD=secret-one", "-e", "OTHER=maybe-private"}

@@ -28,12 +28,11 @@ type debugRun struct {
 }
 
 func startDebugRun(t *testing.T, faults string) *debugRun {
-	trytest.NeedVirtualTime(t)
 	java := filepath.Join(t.TempDir(), "java")
 	if os.Link(trials.App(t), java) != nil {
 		trytest.Must(0, os.WriteFile(java, trytest.Must(os.ReadFile(trials.App(t))), 0o755))
 	}
-	cmd := trials.Command(t, "try", "--debug=0", "--in", "orders", "--out", "invoices", "--replicas", "1", "--artifacts", "", "--faults", faults, "--", java, testapp.Service, "commit-first")
+	cmd := trials.Command(t, "try", "--debug=0", "--in", "orders", "--out", "invoices", "--replicas", "1", prompt, "--artifacts", "", "--faults", faults, "--", java, testapp.Service, "commit-first")
 	keys, output := trytest.Must(cmd.StdinPipe()), trytest.Must(cmd.StdoutPipe())
 	cmd.Stderr = cmd.Stdout
 	trytest.Must(0, cmd.Start())
@@ -64,8 +63,11 @@ func (r *debugRun) end() int {
 	return r.cmd.ProcessState.ExitCode()
 }
 
-func TestTheRunStandsStillAtABreakpoint(t *testing.T) {
-	t.Parallel()
+func TestADebuggerAttachesToARun(t *testing.T) {
+	cases{"the run stands still at a breakpoint": stopAtABreakpoint, "an interrupt ends the wait for it": interruptTheWait}.run(t)
+}
+
+func stopAtABreakpoint(t *testing.T) {
 	r := startDebugRun(t, "brief: 0.5s kill app-1 after commit for 1s")
 	address := r.await(`app-1 waits for a debugger at (127.0.0.1:\d+)`)
 	trytest.Must(net.Dial("tcp", address)).Close() // a probe of the port is no debugger
@@ -108,8 +110,7 @@ func TestTheRunStandsStillAtABreakpoint(t *testing.T) {
 	}
 }
 
-func TestAnInterruptEndsTheWaitForADebugger(t *testing.T) {
-	t.Parallel()
+func interruptTheWait(t *testing.T) {
 	r := startDebugRun(t, "none")
 	r.await("attach your IDE")
 	trytest.Must(0, r.cmd.Process.Signal(os.Interrupt))
@@ -117,17 +118,5 @@ func TestAnInterruptEndsTheWaitForADebugger(t *testing.T) {
 	code := r.end()
 	if code != cli.ExitSignal {
 		t.Errorf("exit code %d", code)
-	}
-}
-
-func TestDebuggingSaysWhatIsWrongInItsRun(t *testing.T) {
-	trytest.NeedVirtualTime(t)
-	t.Parallel()
-	for flags, want := range map[string]string{
-		"--debug":         "app-1 ran no JVM, Node or Python",
-		"--debug,--at,1h": "the run ends at",
-	} {
-		code, output := trials.Service(t, "--out,invoices,--replicas,1,--faults,none,"+flags, "")
-		trytest.Expect(t, code, trytest.Unbroken(output), cli.ExitUsage, want)
 	}
 }

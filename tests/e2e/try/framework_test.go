@@ -17,8 +17,8 @@ func TestOneVariableRepeatsTheFailureOfATest(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("TRIAL_SUMMARY", filepath.Join(dir, "summary.md"))
 	run := func(test, faults, service string) (int, string) {
-		return trials.JSON(t, "try", "--in=orders", "--out=invoices", "--shrink-runs=0", prompt, "--artifacts", dir,
-			"--test", test, "--test-command=make test", "--faults", faults, "--", trials.App(t), testapp.Service, service)
+		return trials.JSON(t, append(strings.Split("try,--in=orders,--out=invoices,--shrink-runs=0,"+hasty, ","), "--artifacts", dir,
+			"--test", test, "--test-command=make test", "--faults", faults, "--", trials.App(t), testapp.Service, service)...)
 	}
 	code, output := run("billing", "all", "commit-first")
 	first := trials.Read(t, output)

@@ -15,12 +15,12 @@ func TestTryNamesATrapWithoutEffect(t *testing.T) {
 	t.Parallel()
 	faultyhost.Run(t, faultyhost.CounterTrap(), func() {
 		const trap = "the trap of the processor's counter"
-		code, output := trials.Service(t, "--out,invoices,--faults,none,--verify", "exits")
+		code, output := trials.Service(t, single+",--out,invoices,--faults,none,--verify", "exits")
 		trytest.ExpectJSON(t, code, output, cli.ExitPass, `remarks: [{level: note, code: host-limit, text: "~^`+trap+`"}]`)
 
 		dir := t.TempDir()
 		try := func(flag string) (int, string) {
-			code, stdout, stderr := trials.Simrun(t, "try", "--in=orders", "--out=invoices", "--faults=none", "--artifacts", dir, flag, "--", trials.App(t), testapp.GeneratedReader)
+			code, stdout, stderr := trials.Simrun(t, "try", "--in=orders", "--out=invoices", "--replicas=1", "--faults=none", "--artifacts", dir, flag, "--", trials.App(t), testapp.GeneratedReader)
 			return code, stdout + stderr
 		}
 		code, output = try("--verify=false")

@@ -9,9 +9,11 @@ import (
 	"trial/tests/internal/trials"
 )
 
-func TestAProgramThatTheLoadLacksIsAnErrorOfTheSetUp(t *testing.T) {
-	trytest.NeedVirtualTime(t)
-	t.Parallel()
+func TestAMissingProgramIsAnErrorOfTheSetUp(t *testing.T) {
+	cases{"in the load": lackInTheLoad, "in other commands": lackInOtherCommands}.run(t)
+}
+
+func lackInTheLoad(t *testing.T) {
 	const lacks = "cannot find n0n on this computer.*service: NAME"
 	for _, c := range []struct {
 		command, script string
@@ -31,16 +33,14 @@ func TestAProgramThatTheLoadLacksIsAnErrorOfTheSetUp(t *testing.T) {
 	} {
 		code, output := trials.File(t, `
 services: {app: {command: SERVICE api shop, port: 8080, replicas: 1}}
-load: {command: `+c.command+`, repeat: false}
+load: {command: `+c.command+`, repeat: false, timeout: 10s}
 promises: [at-least-once: {topic: orders}]`, map[string]string{"smoke": c.script}, "--faults", "none")
 		t.Log(c.script)
 		expectReportOrUsage(t, code, output, c.code, c.want)
 	}
 }
 
-func TestAProgramThatAnotherCommandLacksIsAnErrorOfTheSetUp(t *testing.T) {
-	trytest.NeedVirtualTime(t)
-	t.Parallel()
+func lackInOtherCommands(t *testing.T) {
 	for _, c := range []struct{ db, condition, promise, want string }{
 		{"command: sleep 1000, healthcheck: {test: n0n || exit 1, interval: 1s}", "healthy", "topic: invoices", "its health check"},
 		{"command: sleep 1000, ready: {command: n0n}", "healthy", "topic: invoices", "a command"},

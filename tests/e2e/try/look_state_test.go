@@ -15,8 +15,6 @@ import (
 // lookAround returns the output of a script shortly before and after the first fault. Each has two lines, which must be equal.
 func lookAround(t *testing.T, trial, fault, subject, meanwhile string) (before, after string) {
 	t.Helper()
-	trytest.NeedVirtualTime(t)
-	t.Parallel()
 	dir := t.TempDir()
 	trials.File(t, trial, nil, "--faults", fault, "--artifacts", dir, "--keep-output")
 	found := regexp.MustCompile(`([\d.]+)s app-1 \* is paused`).FindStringSubmatch(trytest.ReadText(t, dir, "output.log"))
@@ -41,23 +39,25 @@ services: {app: {command: SERVICE, replicas: 1}}
 load: {topic: orders}
 promises: [at-least-once: {topic: invoices}]`
 
-func TestALookNeitherSendsTheCommitOfAPausedProgramNorEndsItsSession(t *testing.T) {
-	before, after := lookAround(t, copyTrial, "brief: 1s pause app-1 before commit for 3s", "group", "sleep 60")
-	if before != after || !strings.HasPrefix(after, "members 1,") {
-		t.Errorf("before the pause: %s; during it: %s", before, after)
-	}
-}
-
-func TestDuringALookABrokerIsNeitherFencedNorStarted(t *testing.T) {
-	before, after := lookAround(t, copyTrial, "brief: 1s pause app-1 for 3s; 1.5s kill n1 for 20s", "brokers", "sleep 60")
-	if before != "brokers 3, the first responds: true" || after != "brokers 3, the first responds: false" {
-		t.Errorf("before the kill: %s; after it: %s", before, after)
-	}
-}
-
-func TestAProgramThatALookWakesReachesNoBroker(t *testing.T) {
-	lookAround(t, `
+func TestALookChangesNothingInTheCluster(t *testing.T) {
+	cases{
+		"a paused program neither commits nor loses its session": func(t *testing.T) {
+			before, after := lookAround(t, copyTrial, "brief: 1s pause app-1 before commit for 3s", "group", "sleep 60")
+			if before != after || !strings.HasPrefix(after, "members 1,") {
+				t.Errorf("before the pause: %s; during it: %s", before, after)
+			}
+		},
+		"a broker is neither fenced nor started": func(t *testing.T) {
+			before, after := lookAround(t, copyTrial, "brief: 1s pause app-1 for 3s; 1.5s kill n1 for 20s", "brokers", "sleep 60")
+			if before != "brokers 3, the first responds: true" || after != "brokers 3, the first responds: false" {
+				t.Errorf("before the kill: %s; after it: %s", before, after)
+			}
+		},
+		"a program that it wakes reaches no broker": func(t *testing.T) {
+			lookAround(t, `
 services: {app: {command: SERVICE api, port: 8080, replicas: 1}}
 load: {request: POST /orders}
 promises: [at-least-once: {topic: orders}]`, "brief: 1s pause app-1 for 3s", "orders", "curl -s -m 100 localhost:8080 -d order")
+		},
+	}.run(t)
 }

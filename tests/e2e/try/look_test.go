@@ -42,9 +42,15 @@ func answersIn(t *testing.T, output string) (all []answer) {
 	return all
 }
 
-func TestACommandSeesTheStateOfItsMoment(t *testing.T) {
-	trytest.NeedVirtualTime(t)
-	t.Parallel()
+func TestALookRunsCommandsInAFrozenRun(t *testing.T) {
+	cases{
+		"a command sees the state of its moment":                 seeEachMoment,
+		"it reaches a server that stands still":                  reachAServer,
+		"a shell reads a pipe and outlives a command that hangs": typeIntoAShell,
+	}.run(t)
+}
+
+func seeEachMoment(t *testing.T) {
 	const faults = "2s pause app-1 for 2s; 6s kill app-1 for 2s"
 	dir := t.TempDir()
 	trials.File(t, writerTrial, nil, "--faults", faults, "--artifacts", dir, "--keep-output")
@@ -74,9 +80,7 @@ func TestACommandSeesTheStateOfItsMoment(t *testing.T) {
 	}
 }
 
-func TestACommandReachesAServerThatStandsStill(t *testing.T) {
-	trytest.NeedVirtualTime(t)
-	t.Parallel()
+func reachAServer(t *testing.T) {
 	const trial = `
 services:
   store: {command: SERVICE counter, port: 7000}
@@ -98,9 +102,7 @@ promises: [at-least-once: {topic: invoices}]
 	}
 }
 
-func TestAShellReadsAPipeAndOutlivesACommandThatHangs(t *testing.T) {
-	trytest.NeedVirtualTime(t)
-	t.Parallel()
+func typeIntoAShell(t *testing.T) {
 	cmd := trials.Command(t, "try", "--in", "orders", "--out", "invoices", "--faults", "none", "--at", "1s", "--on", "app-2", "--shell", "--", trials.App(t), testapp.Service)
 	cmd.Stdin = strings.NewReader("x=$HOSTNAME\nsleep 1000\nread y\ntyped\necho $x $y\nexit 7")
 	output, _ := cmd.CombinedOutput() // the exit code tells the error
@@ -127,11 +129,11 @@ func TestWhyFindsTheFaultThatLostARecord(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	why := func(faults string) (int, string) {
-		code, stdout, stderr := trials.Simrun(t, "why", prompt, "--futures", "2", "--in", "orders", "--out", "invoices", "--seed", "1", "--faults", faults,
+		code, stdout, stderr := trials.Simrun(t, "why", "--replicas=1", "--partitions=1", "--rate=4", "--within=15s", "--futures", "2", "--in", "orders", "--out", "invoices", "--seed", "1", "--faults", faults,
 			"--", trials.App(t), testapp.Service, "commit-first")
 		return code, stdout + stderr
 	}
-	code, output := why("1s pause app-2 for 0.1s; 3s kill app-1 after commit for 1s; 8s pause app-2 for 0.1s")
+	code, output := why("1s pause n2 for 0.1s; 3s kill app-1 after commit for 1s; 8s pause n2 for 0.1s")
 	trytest.Expect(t, code, output, cli.ExitFail, "not in invoices", "was inevitable after", `At that time:\n +[\d.]+s  FAULT: app-1 is killed just after a commit, and restarts 1s later\n\n`,
 		`look: simrun try --at [\d.]+s --on app-1 --shell --in orders`)
 	code, output = why("none")
@@ -140,7 +142,7 @@ func TestWhyFindsTheFaultThatLostARecord(t *testing.T) {
 	trytest.Expect(t, code, output, cli.ExitUsage, "replay line")
 }
 
-func TestLookingSaysWhatIsWrongInItsRun(t *testing.T) {
+func TestLookingAndDebuggingSayWhatIsWrongInTheirRun(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	for _, c := range []struct {
@@ -150,8 +152,10 @@ func TestLookingSaysWhatIsWrongInItsRun(t *testing.T) {
 		{"--at,1h,--exec,true", "the run ends at", cli.ExitUsage},
 		{"--at,1s,--exec,no-such-tool", "not found", 127},
 		{"--at,1s,--exec,sleep 9,--exec-timeout,5s", "killed after 5s", 124},
+		{"--debug", "app-1 ran no JVM, Node or Python", cli.ExitUsage},
+		{"--debug,--at,1h", "the run ends at", cli.ExitUsage},
 	} {
-		code, output := trials.Service(t, "--out,invoices,--faults,none,"+c.flags, "")
-		trytest.Expect(t, code, output, c.code, c.want)
+		code, output := trials.Service(t, single+",--out,invoices,--faults,none,"+c.flags, "")
+		trytest.Expect(t, code, trytest.Unbroken(output), c.code, c.want)
 	}
 }

@@ -20,14 +20,26 @@ import (
 	"trial/tests/internal/trials"
 )
 
-func TestTryRunsTheNewReleaseOnTheStateOfThePreviousOne(t *testing.T) {
-	trytest.NeedVirtualTime(t)
-	t.Parallel()
-	code, output := trials.JSON(t, "try", "--in", "orders", "--out", "invoices", "--artifacts", "", "--volume", "data", "-e", "RELEASE=2", "--previous", "RELEASE=1",
-		"--faults", "none", "--", trials.App(t), testapp.Pod, "strict")
-	trytest.ExpectJSON(t, code, output, cli.ExitFail, `broken: {kind: stopped, promise: rollout, replica: app-1, headline: '~ready',
-		events: [{kind: platform, text: '~app-1 and app-2 .*previous'}, {kind: platform, text: '~new'}]}`,
-		`output: ['~release "2" finds the state of "1"'], replay: '~--previous RELEASE=1'`)
+func TestTryRunsProbesAndRollouts(t *testing.T) {
+	pod := func(keys string, flags ...string) call {
+		return func(t *testing.T) (int, string) { return trials.TryPod(t, keys, trials.AllInvoices, flags...) }
+	}
+	upgrade := call(func(t *testing.T) (int, string) {
+		return trials.JSON(t, "try", "--in", "orders", "--out", "invoices", "--artifacts", "", "--volume", "data", "-e", "RELEASE=2", "--previous", "RELEASE=1",
+			"--faults", "none", "--", trials.App(t), testapp.Pod, "strict")
+	})
+	cases{
+		"the new release gets the state of the previous one": upgrade.gives(cli.ExitFail, `broken: {kind: stopped, promise: rollout, replica: app-1, headline: '~ready',
+			events: [{kind: platform, text: '~app-1 and app-2 .*previous'}, {kind: platform, text: '~new'}]}`,
+			`output: ['~release "2" finds the state of "1"'], replay: '~--previous RELEASE=1'`),
+		"it may have fewer outputs": service("--out,invoices,-e,RELEASE=2,--previous,RELEASE=1,--faults,brief: 1s roll-forward", "picks").gives(cli.ExitPass,
+			"remarks: [{code: outputs-not-counted}]"),
+		"a liveness probe fails in a rebalance": pod("livenessProbe: {httpGet: {path: /busy, port: 8080}, periodSeconds: 4}", "--situations=probes", "--shrink-runs=0").gives(cli.ExitFail,
+			foundBy("app: its liveness probe during a long rebalance"),
+			"broken: {kind: stopped, promise: watch-liveness, headline: '~3 times.*status 503', events: [{kind: fault, fault: '~^kill app-'}]}"),
+		"a probe turns on those of Spring": pod("replicas: 1\n    readinessProbe: {exec: {command: [printenv, MANAGEMENT_ENDPOINT_HEALTH_PROBES_ENABLED]}}",
+			"--faults=none").gives(cli.ExitPass, passed),
+	}.run(t)
 }
 
 // writeReleaseImage writes an image with the file /release, and with the libraries of the test service.
@@ -57,16 +69,4 @@ func TestTryKeepsVolumesWhenTheImageOrTheFolderChanges(t *testing.T) {
 		output, _ := os.ReadFile("simrun-try/output.log")
 		trytest.Expect(t, code, stdout+stderr+string(output), 0, `"1" finds the state of ""`, `"2" finds the state of "1"`, `"1" finds the state of "2"`)
 	}
-}
-
-func TestTryWarnsOfALivenessProbeThatFailsInARebalance(t *testing.T) {
-	code, output := trials.TryPod(t, "livenessProbe: {httpGet: {path: /busy, port: 8080}, periodSeconds: 4}", trials.AllInvoices, "--situations", "probes", "--shrink-runs", "0")
-	trytest.ExpectJSON(t, code, output, cli.ExitFail, foundBy("app: its liveness probe during a long rebalance"),
-		"broken: {kind: stopped, promise: watch-liveness, headline: '~3 times.*status 503', events: [{kind: fault, fault: '~^kill app-'}]}")
-}
-
-func TestAServiceWithAProbeTurnsOnThoseOfSpring(t *testing.T) {
-	const probe = "readinessProbe: {exec: {command: [printenv, MANAGEMENT_ENDPOINT_HEALTH_PROBES_ENABLED]}}"
-	code, output := trials.TryPod(t, "replicas: 1\n    "+probe, trials.AllInvoices, "--faults", "none")
-	trytest.ExpectJSON(t, code, output, cli.ExitPass, passed)
 }

@@ -41,7 +41,7 @@ func TestTrialTellsWhatItRepairs(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
-			args := []string{"try", "-v", "--keep-output", "--artifacts", dir, "--strict", "--in", "orders", "--out", "invoices",
+			args := []string{"try", "-v", "--keep-output", "--artifacts", dir, "--strict", "--in", "orders", "--out", "invoices", "--partitions=2", "--rate=4",
 				"--faults", "brief: " + c.faults, "--", trials.App(t), testapp.Service}
 			code, output := trials.JSON(t, append(args, strings.Fields(c.service)...)...)
 			trytest.ExpectJSON(t, code, output, c.code, c.want, "remarks: {not: [{"+c.not+"}]}")

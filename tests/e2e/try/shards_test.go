@@ -26,7 +26,7 @@ func TestShardsOfTwoCheckoutsGiveTheReportOfOneTrial(t *testing.T) {
 		trytest.Must(0, json.Unmarshal([]byte(stdout), &r))
 		return r
 	}
-	const flags = "--out=invoices,--strict,--situations=app: kill before commit,--situations=app: a replica is added"
+	const flags = "--out=invoices,--partitions=2,--strict,--situations=app: kill before commit,--situations=app: a replica is added"
 	whole := try(flags + ",--env=DIR=" + first) // a further variable may change the timing of a run
 	try(flags + ",--shard=1/2,--env=DIR=" + first)
 	t.Chdir(t.TempDir())
@@ -46,7 +46,8 @@ func TestCollectNeedsNoFileOfAPod(t *testing.T) {
 	t.Setenv("TRIAL_CACHE", t.TempDir())
 	t.Chdir(t.TempDir())
 	pod := t.TempDir()
-	args := []string{"try", "--json", "--in=orders", "--out=invoices", "--shard=1/1", "--keep-going", "--shrink-runs=0", prompt, "--artifacts=" + pod,
+	args := []string{"try", "--json", "--in=orders", "--out=invoices", "--shard=1/1", "--keep-going", "--shrink-runs=0", "--replicas=1", "--partitions=1", "--rate=4", "--within=15s",
+		"--artifacts=" + pod,
 		"--situations=app: kill after commit", "--", trials.App(t), testapp.Service, "commit-first"}
 	code, stdout, stderr := trials.Simrun(t, args...)
 	trytest.Expect(t, code, stdout+stderr, cli.ExitFail)

@@ -10,6 +10,8 @@ import (
 	"trial/internal/cli"
 	"trial/sim/testkit/testapp"
 	"trial/sim/testkit/trytest"
+	"trial/tests/internal/simruntest"
+	"trial/tests/internal/suite"
 	"trial/tests/internal/trials"
 )
 
@@ -19,7 +21,7 @@ func TestAServiceThatNeedsItsRealPathGetsIt(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	script := `test "$(pwd -P)" = "$(cat root)" || { echo wrong directory; exit 1; }; exec ` + trials.App(t) + " " + testapp.Service + " commit-first"
-	args := trytest.FileArgs(t, "", startScript, map[string]string{"start.sh": script}, "--within", "1m", "--faults", "brief: 1s kill app-1 after commit for 1s")
+	args := trytest.FileArgs(t, "", startScript, map[string]string{"start.sh": script}, "--partitions=1", "--rate=4", "--within=15s", "--faults", killAfterCommit)
 	dir := trytest.Must(filepath.EvalSymlinks(filepath.Dir(args[5])))
 	trytest.Must(0, os.WriteFile(filepath.Join(dir, "root"), []byte(dir), 0o666))
 	code, output := trials.JSON(t, args...)
@@ -44,4 +46,18 @@ func TestNoReportHasAPasswordFromAConfigFile(t *testing.T) {
 		}
 		return err
 	}))
+}
+
+// The supervisor reserves more address space than this limit allows.
+func TestWithoutVirtualTimeNoProcessStartsUnasked(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	f := simruntest.NewFolder(t, suite.Simrun(t))
+	for _, topics := range []string{"--in orders --out invoices", ""} { // without them, a first run detects the topics
+		code, stdout, stderr := f.Shell("ulimit -v 8000000; simrun try --json " + topics + " -- touch changed")
+		trytest.ExpectJSON(t, code, stderr+stdout, cli.ExitStuck, "verdict: stuck, undone: ['~ulimit -v'], text: ~--real-time")
+	}
+	if _, stdout, _ := f.Shell("ulimit -v 8000000; simrun why --faults '1s kill app-1' -- touch changed; ls"); strings.Contains(stdout, "changed") {
+		t.Error("the service has run as an ordinary process")
+	}
 }

@@ -23,7 +23,7 @@ func TestTryFindsShrinksAndReplaysALoss(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	dir := t.TempDir()
-	common := []string{"try", "--in", "orders", "--out", "invoices", "--artifacts", dir + "/files"}
+	common := []string{"try", "--in", "orders", "--out", "invoices", "--replicas=1", "--partitions=1", prompt, "--artifacts", dir + "/files"}
 	run := func(flags []string, patterns ...string) trials.Report {
 		t.Helper()
 		code, output := trials.JSON(t, slices.Concat(common, flags, []string{"--", trials.App(t), testapp.Service, "commit-first"})...)
@@ -63,32 +63,28 @@ func TestTryFindsShrinksAndReplaysALoss(t *testing.T) {
 }
 
 func TestTryChecksPromises(t *testing.T) {
-	trytest.NeedVirtualTime(t)
-	t.Parallel()
-	const out, none, repeat = "--out,invoices,", "--faults,none", "--faults,2s kill app-1 before commit for 1s"
-	for name, c := range map[string]struct {
-		flags, service string
-		code           int
-		want           []string
-	}{
-		"a correct service": {out + "--rounds,10,--promise,at-least-once,--promise,no-crash-loop,--promise,no-endless-rebalancing", "", cli.ExitPass, []string{passed, "roundsPassed: 10"}},
-		"a repetition": {out + repeat + ",--promise,once", "", cli.ExitFail, []string{duplicated, `should: '~transaction', broken: {cause: no-transaction,
-			events: [{kind: produced, topic: invoices}, {kind: fault, fault: '~^kill app-1 before commit'}, {kind: consumed, again: true}]}`}},
-		"a wrong order":        {out + "--faults,2s pause app-1 for 3s,--promise,in-order-by-key", "reversed", cli.ExitFail, []string{`broken: {kind: reordered, headline: '~"key-\d"'}`}},
-		"a right order":        {out + repeat + ",--promise,in-order-by-key", "", cli.ExitPass, []string{passed}},
-		"dead letters":         {out + none + ",--dead-letter,dead", "dead-letter", cli.ExitPass, []string{passed}},
-		"lines":                {`--lines,charged (\S+),--promise,once,` + repeat, "print", cli.ExitFail, []string{"broken: {kind: repeated, promise: once from orders to lines, events: [{kind: processed, again: true}]}"}},
-		"TLS and localhost":    {out + repeat + ",--verify,-e,CA={{ca}}", "tls localhost", cli.ExitPass, []string{passed}},
-		"a crash loop":         {out + "--faults,calm", "poison", cli.ExitFail, []string{crashLoop, "output: ['~cannot parse the order']"}},
-		"fails at every start": {out + "--rounds,5", "fails", cli.ExitFail, []string{`verdict: broken, broken: {code: exits-at-each-start, headline: '~^app-1 .*4 starts'}, output: ['~\d no database']`}},
-		"stands still":         {out + "--patience,200ms", "count", cli.ExitStuck, []string{"verdict: stuck, failure: '~(?s)^app-.: thread 100 .* 200ms .*--real-time'"}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			code, output := trials.Service(t, "--shrink-runs,0,"+c.flags, c.service)
-			trytest.ExpectJSON(t, code, output, c.code, c.want...)
-		})
-	}
+	const out, repeat = "--out,invoices,", "--faults,2s kill app-1 before commit for 1s"
+	const charges, refusal = single + ",--calls,/charge,--promise,once,--faults,", "1s refuse call-answer at endpoint with 500 for 1s"
+	const chargedTwice = "verdict: fail, broken: {kind: repeated, promise: once from orders to calls /charge}"
+	const stock, copies = hasty + ",--out,invoices,--response,/stock=200 true,--faults,", out + single + ",--promise,once,--faults,brief: 1s repeated-record"
+	cases{
+		"a correct service": service(out+"--partitions,2,--rate,3,--rounds,10,--promise,at-least-once,--promise,no-crash-loop,--promise,no-endless-rebalancing", "").gives(cli.ExitPass, passed, "roundsPassed: 10"),
+		"a repetition": service(out+single+","+repeat+",--promise,once", "").gives(cli.ExitFail, duplicated, `should: '~transaction', broken: {cause: no-transaction,
+			events: [{kind: produced, topic: invoices}, {kind: fault, fault: '~^kill app-1 before commit'}, {kind: consumed, again: true}]}`),
+		"lines": service(single+`,--lines,charged (\S+),--promise,once,`+repeat, "print").gives(cli.ExitFail,
+			"broken: {kind: repeated, promise: once from orders to lines, events: [{kind: processed, again: true}]}"),
+		"TLS and localhost":                  service(out+single+","+repeat+",--verify,-e,CA={{ca}}", "tls localhost").gives(cli.ExitPass, passed),
+		"a call is repeated without its key": service(charges+refusal, "call checks-status").gives(cli.ExitFail, chargedTwice),
+		"a call is repeated with its key":    service(charges+refusal, "call checks-status keyed").gives(cli.ExitPass, passed, "runs: [{faults: 1}]"),
+		"a moment of a call": service(charges+"1s kill app-1 after call to endpoint for 1s", "call").gives(cli.ExitFail, chargedTwice,
+			"broken: {events: [{kind: fault, fault: kill app-1 after call to endpoint for 1s}]}"),
+		"a response of the user": service(stock+"none", "asks-stock").gives(cli.ExitPass),
+		"a fault replaces it": service(stock+"brief: 1s refuse call at endpoint with 503 for 1s", "asks-stock").gives(cli.ExitFail, lostInTime,
+			`replay: "~ --response '/stock=200 true'"`),
+		"transactions need not deduplicate their input": service(copies, "transactional").gives(cli.ExitPass, passed),
+		"other services must":                           service(copies, "").gives(cli.ExitFail, "broken: {kind: repeated}"),
+		"a transaction that doubles a copy":             service(copies, "transactional doubles-copies").gives(cli.ExitFail, "broken: {kind: repeated}"),
+	}.run(t)
 }
 
 const (
@@ -116,27 +112,24 @@ promises:
 )
 
 func TestTryReadsAFile(t *testing.T) {
-	trytest.NeedVirtualTime(t)
-	t.Parallel()
-	for name, c := range map[string]struct {
-		file, mode string
-		code       int
-		want       []string
-	}{
-		"an early response": {apiFile, "early", cli.ExitFail, []string{lostPost, `broken: {replica: api-1, cause: early-release, facts: [{code: no-output}],
-			events: [{kind: request, machine: client, peer: api-1, status: 200, wrong: true}, {kind: fault, fault: '~^kill api-1'}]}`}},
-		"a late response": {apiFile, "", cli.ExitPass, []string{passed, "promises: [at-least-once from requests to orders]"}},
-		"a sync":          {rowsFile, "sync", cli.ExitPass, []string{passed}},
-		"lines and a registry": {"\ufeffservices:\r\n  app:\r\n    command: SERVICE registry\r\nschema_registry: {orders-value: order.avsc}\r\nfaults: none\r\n" +
-			"load: [{topic: orders, file: orders.jsonl}]\r\npromises: [once: {topic: invoices, by: header trace}]\r\n", "", cli.ExitPass, []string{passed}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			files := map[string]string{"order.avsc": `{"type":"string"}`, "orders.jsonl": `{"key":"k","value":{"n":{{n}}},"headers":{"trace":"t{{n}}"}}` + "\r\n\r\n"}
-			code, output := trials.File(t, strings.ReplaceAll(c.file, "MODE", c.mode), files)
-			trytest.ExpectJSON(t, code, output, c.code, c.want...)
-		})
+	const windowsFile = "\ufeffservices:\r\n  app:\r\n    command: SERVICE registry\r\nschema_registry: {orders-value: order.avsc}\r\nfaults: none\r\n" +
+		"load: [{topic: orders, file: orders.jsonl}]\r\npromises: [once: {topic: invoices, by: header trace}]\r\n"
+	files := map[string]string{"order.avsc": `{"type":"string"}`, "orders.jsonl": `{"key":"k","value":{"n":{{n}}},"headers":{"trace":"t{{n}}"}}` + "\r\n\r\n"}
+	in := func(mode, text string) call { return file(strings.ReplaceAll(text, "MODE", mode)) }
+	login := func(word, env string) string {
+		return "services: {app: {command: SERVICE " + word + ", replicas: 1, environment: {KAFKA_PASSWORD: tiger" + env + "}}}" + trials.OrdersToInvoices
 	}
+	cases{
+		"an early response": in("early", apiFile).gives(cli.ExitFail, lostPost, `broken: {replica: api-1, cause: early-release, facts: [{code: no-output}],
+			events: [{kind: request, machine: client, peer: api-1, status: 200, wrong: true}, {kind: fault, fault: '~^kill api-1'}]}`),
+		"a late response":      in("", apiFile).gives(cli.ExitPass, passed, "promises: [at-least-once from requests to orders]"),
+		"a sync":               in("sync", rowsFile).gives(cli.ExitPass, passed),
+		"lines and a registry": fileWith(windowsFile, files).gives(cli.ExitPass, passed),
+		"a denied login":       file(login("scram", ""), "--faults", "brief: 1s deny login to app-1 for 5s; 1.1s reset app-1 | rest").gives(cli.ExitPass, passed),
+		"a listed user":        file(login("scram", ", SUFFIX: x")+"kafka: {users: {alice: tigerx}}", "--faults", "none").gives(cli.ExitPass, passed),
+		"a wrong password": file(login("plain", "")+"kafka: {users: {alice: lion}}", "--faults", "none", "--within", "5s").gives(cli.ExitFail,
+			`remarks: [{code: login-failed, text: '~^app-1 .*password.*PLAIN.*"alice"'}]`),
+	}.run(t)
 }
 
 // A power failure loses a random part of a file. The run proves the cause only if that part has a row that a query has seen.
@@ -144,7 +137,7 @@ func TestTryFindsAMissingSync(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	for seed := 1; seed <= 8; seed++ {
-		code, output := trials.File(t, strings.ReplaceAll(rowsFile, "MODE", ""), nil, prompt, "--seed", strconv.Itoa(seed))
+		code, output := trials.File(t, strings.ReplaceAll(rowsFile, "MODE", ""), nil, prompt, "--partitions=1", "--seed", strconv.Itoa(seed))
 		trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: lost, promise: at-least-once from orders to rows, events: [{kind: fault, fault: '~^power db-1'}]}")
 		if trials.Read(t, output).Broken.Code == "store-lost-side-effect" {
 			trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {replica: db-1, cause: not-durable, events: [{kind: vanished}]}")
@@ -172,10 +165,3 @@ promises:
 		events: [{kind: request, machine: client, peer: api-1}, {kind: produced, machine: api-1, topic: orders}, {kind: committed, machine: '~^app-\d'},
 			{kind: fault, fault: '~^kill app-\d'}]}`)
 }
-
-// soon is for a loss without faults. Without a deadline, a trial would wait for many minutes, as for a slow sink.
-const soon = ",--within,20s"
-
-// prompt ends the wait for a lost record soon after the timeouts of the service. It saves 15 virtual minutes, which cost more than
-// the rest of a run.
-const prompt = "--within=90s"

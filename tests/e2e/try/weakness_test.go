@@ -35,10 +35,9 @@ promises: [once: {topic: invoices}]
 		code  int
 		want  string
 	}{
-		"written faults":         {"", nil, []string{"--faults", faults}, cli.ExitFail, "broken: {kind: repeated, code: missing-marker}"},
-		"and a bug":              {"doubles-rec-100", nil, []string{"--faults", faults}, cli.ExitFail, "broken: {kind: repeated, code: processed-twice}"},
-		"generated ones":         {"", generated, []string{"--rounds", "1"}, cli.ExitPass, warning},
-		"generated ones, strict": {"", generated, []string{"--rounds", "1", "--strict"}, cli.ExitFail, warning},
+		"written faults": {"", nil, []string{"--faults", faults}, cli.ExitFail, "broken: {kind: repeated, code: missing-marker}"},
+		"and a bug":      {"doubles-rec-100", nil, []string{"--faults", faults}, cli.ExitFail, "broken: {kind: repeated, code: processed-twice}"},
+		"generated ones": {"", generated, []string{"--rounds", "1"}, cli.ExitPass, warning},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

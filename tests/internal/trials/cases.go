@@ -91,10 +91,9 @@ const LossOfShop = "brief: 0s kill app-1 before send for 1s"
 // OrderSchema has the digit 2 right after the id, as the tag of its second field.
 var OrderSchema = map[string]string{"order.proto": `syntax = "proto3"; message Order { string id = 1; string note = 6; }`}
 
-// TryPod makes its test parallel, and tries the service with releases. keys are further keys of that service.
+// TryPod tries the service with releases. keys are further keys of that service.
 func TryPod(t *testing.T, keys, promise string, flags ...string) (code int, output string) {
 	trytest.NeedVirtualTime(t)
-	t.Parallel()
 	text := "topics: {invoices: {}}\nload: {topic: orders}\npromises: [" + promise + "]\nservices:\n  app:\n    environment: {RELEASE: 2}\n    command: POD\n    " + keys
 	return File(t, strings.ReplaceAll(text, "POD", App(t)+" "+testapp.Pod), nil, flags...)
 }

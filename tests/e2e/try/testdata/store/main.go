@@ -1,4 +1,4 @@
-// Command store is a key-value store whose instances forward all requests to store-1, and copy its data twice a second. With the
+// Command store is a key-value store whose instances forward all requests to store-1, and copy its data every second. With the
 // argument "client" it is a client of that store. The variable BUG selects what is wrong.
 package main
 
@@ -31,8 +31,10 @@ var started = time.Now()
 
 // pause sleeps, and longer in an old process. Most tests have their faults early, and then wait for minutes.
 func pause(d time.Duration) {
-	if time.Since(started) > 30*time.Second {
-		d *= 8
+	if age := time.Since(started); age > 100*time.Second {
+		d *= 20
+	} else if age > 30*time.Second {
+		d *= 5
 	}
 	time.Sleep(d)
 }
@@ -160,10 +162,10 @@ func forward(w http.ResponseWriter, r *http.Request) {
 }
 
 func follow() {
-	for failures, worked := 0, false; ; pause(500 * time.Millisecond) {
+	for failures, worked := 0, false; ; pause(time.Second) {
 		body, ok := call("store-1", http.MethodGet, "/")
 		if ok {
-			if bug == "changes-values" && worked && failures > 3 {
+			if bug == "changes-values" && worked && failures > 1 {
 				body = strings.ReplaceAll(body, `"1"`, `"2"`)
 			}
 			mu.Lock()
@@ -197,13 +199,13 @@ func client() {
 		if operate(0, "k", fmt.Sprint(n), false) {
 			operate(0, "k", "", true)
 		}
-		pause(400 * time.Millisecond)
+		pause(600 * time.Millisecond)
 	}
 	for process := range 3 {
 		go func() {
 			for n := 0; bug != "client-ends" || n < 8; n++ {
 				operate(process, fmt.Sprint("k", rand.N(2)), fmt.Sprintf("<b>%d-%d", process, n), rand.N(2) == 0)
-				pause(400 * time.Millisecond)
+				pause(600 * time.Millisecond)
 			}
 		}()
 	}

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"strings"
 	"testing"
 
 	"trial/internal/cli"
@@ -20,7 +21,7 @@ func TestTryReplaysAFailureFromAnotherProcessorByItsSituation(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	dir := t.TempDir()
-	code, output := trials.Service(t, prompt+",--out,invoices,--artifacts,"+dir, "commit-first")
+	code, output := trials.Service(t, hasty+",--out,invoices,--artifacts,"+dir, "commit-first")
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, foundBy("app: kill after commit"))
 	record := readRecord(dir + "/run.json")
 	origin := record.object("origin")
@@ -41,7 +42,7 @@ func TestTryReplaysAFailureFromAnotherProcessorByItsSituation(t *testing.T) {
 	} {
 		record["faults"], origin["architecture"], origin["kind"], origin["faults"] = c.given, "s390x", c.kind, c.found
 		trytest.Must(0, os.WriteFile(dir+"/run.json", trytest.Must(json.Marshal(record)), 0o666))
-		code, output = trials.Service(t, prompt+",--out,invoices,--recorded,"+dir+"/run.json,--faults,"+c.given, "commit-first")
+		code, output = trials.Service(t, hasty+",--out,invoices,--recorded,"+dir+"/run.json,--faults,"+c.given, "commit-first")
 		trytest.ExpectJSON(t, code, output, c.code, c.want, "recordedOn: s390x")
 	}
 }
@@ -69,13 +70,13 @@ func TestAReplayTravelsToOtherCheckouts(t *testing.T) {
 		return code, stderr + stdout
 	}
 	first := checkout("a", "commit-first")
-	code, output := try(first, []string{"LANG=C"}, "--in=orders", "--out=invoices", prompt, "--situations=app: kill after commit", "--", "sh", first+"/run.sh")
-	trytest.ExpectJSON(t, code, output, cli.ExitFail, lostOrder)
+	code, output := try(first, []string{"LANG=C"}, append(strings.Split(hasty+",--in=orders,--out=invoices,--situations=app: kill after commit", ","), "--", "sh", first+"/run.sh")...)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, lostInTime)
 	recorded := "--recorded=" + first + "/simrun-try/run.json"
 
 	second := checkout("a deeper/and longer", "commit-first")
 	code, output = try(second, []string{"LANG=de_DE.UTF-8", home("somebody else")}, recorded)
-	trytest.ExpectJSON(t, code, output, cli.ExitFail, lostOrder, identical)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, lostInTime, identical)
 	trytest.Expect(t, 0, trytest.ReadText(t, second, "simrun-try/output.log"), 0, regexp.QuoteMeta("in "+second+" with C\n"))
 
 	code, output = try(second, []string{"WORDS="}, recorded)
@@ -97,4 +98,21 @@ func (r savedRun) object(name string) map[string]any { return r[name].(map[strin
 func readRecord(file string) (r savedRun) {
 	trytest.Must(0, json.Unmarshal(trytest.Must(os.ReadFile(file)), &r))
 	return r
+}
+
+func TestASavedRunSuppliesItsCommandLine(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	dir := t.TempDir()
+	code, out, _ := trials.Simrun(t, append(strings.Split("try,-v,--in=orders,--out=invoices,--shrink-runs=0,"+hasty, ","),
+		"-e", "A=x-1,y", "-e", "B=2", "--artifacts", dir, "--", trials.App(t), testapp.Service, "commit-first")...)
+	trytest.Expect(t, code, out, cli.ExitFail, `\nconfirm: +simrun try --confirm --env \S+ --recorded \S+\n`, `\nresult: +FAIL; [^\n]*"app: kill after commit"[^\n]*\n$`)
+	if strings.Count(out, testapp.Service) != 1 {
+		t.Errorf("want the command once:\n%s", out)
+	}
+	saved := []string{"try", "-e", "A=x-1,y", "--recorded", filepath.Join(dir, "run.json")}
+	code, out = trials.JSON(t, saved...)
+	trytest.ExpectJSON(t, code, out, cli.ExitFail, identical, "look: '~^simrun try --at'")
+	code, out, errs := trials.Simrun(t, append(saved, "-e", "C=3", "--at", "1s", "--on", "app-1", "--exec", "echo $A $B $C")...)
+	trytest.Expect(t, code, out+errs, cli.ExitPass, "^x-1,y 2 3\n")
 }
