@@ -201,10 +201,14 @@ func client() {
 		}
 		pause(600 * time.Millisecond)
 	}
+	keys := 2
+	if bug == "rewrites-in-place" || bug == "no-sync" || bug == "recovers-late" {
+		keys = 8 // a loss shows only if some key is read before its next write
+	}
 	for process := range 3 {
 		go func() {
 			for n := 0; bug != "client-ends" || n < 8; n++ {
-				operate(process, fmt.Sprint("k", rand.N(2)), fmt.Sprintf("<b>%d-%d", process, n), rand.N(2) == 0)
+				operate(process, fmt.Sprint("k", rand.N(keys)), fmt.Sprintf("<b>%d-%d", process, n), rand.N(2) == 0)
 				pause(600 * time.Millisecond)
 			}
 		}()
