@@ -25,7 +25,6 @@ func TestTryFindsTheBugsOfAReplicatedStore(t *testing.T) {
 		// An isolation outlasts timeouts, and includes the watchers.
 		"demoted-late": {watched, "--situations=store: store-1 is isolated",
 			"broken: {kind: not-linearizable, events: [{kind: fault, fault: '~store-3, watcher-1, watcher-2 for'}]}"},
-		"applies-early": {trials.StoreWithRows, trials.StoreIsolation, "broken: {kind: wrong-result, replica: store-3}"},
 	} {
 		t.Run(bug, func(t *testing.T) {
 			detect.Resume(t)

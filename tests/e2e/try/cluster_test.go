@@ -59,7 +59,7 @@ func readStaleValues(t *testing.T) {
 }
 
 func TestEachChecksEveryInstanceSeparately(t *testing.T) {
-	const rows, isolation = trials.StoreWithRows, trials.StoreIsolation
+	const rows, isolation = trials.StoreWithRows, "--faults=1s cut store-3 | store-1, store-2 for 5s"
 	changed := func(oldAndNew ...string) string { return strings.NewReplacer(oldAndNew...).Replace(rows) }
 	cases{
 		"a field differs without faults": store(rows, "prints-its-name", isolation).gives(cli.ExitPass, "shortfalls: [], remarks: [{code: fields-not-compared, text: '~column 3$'}]"),
@@ -67,6 +67,7 @@ func TestEachChecksEveryInstanceSeparately(t *testing.T) {
 			"broken: {kind: wrong-result, replica: store-3}"),
 		"an exception allows it": store(changed("each: true", "each: true, unless: network"), "changes-values", isolation).gives(cli.ExitPass, "remarks: [{code: guarantee-suspended}]"),
 		"a row is missing":       store(rows, "stops-copying", isolation, "--within=30s").gives(cli.ExitFail, "broken: {kind: lost, replica: store-3, code: null, facts: [{code: instance-differs}]}"),
+		"a row is extra":         store(rows, "applies-early", isolation).gives(cli.ExitFail, "broken: {kind: wrong-result, replica: store-3}"),
 		"a query fails":          store(rows, "cannot-list", isolation).gives(cli.ExitFail, "broken: {code: rows-command-failed, replica: store-3}"),
 		"a single instance":      store(changed("replicas: 3", "replicas: 1"), "").gives(cli.ExitUsage, "each"),
 		"without each":           store(changed(", each: true", "", "once:", "at-least-once:"), "stops-copying", isolation).gives(cli.ExitPass, "remarks: [{code: rows-differ}]"),

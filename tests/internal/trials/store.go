@@ -31,9 +31,6 @@ func SeparateStores(n int) string {
 	return text + `  client: {command: STORE client, environment: {BUG: "BUGS"}, replicas: 1, depends_on: [store-1]}` + "\npromises: [linearizable]\n"
 }
 
-// StoreIsolation is a flag that cuts one follower off.
-const StoreIsolation = "--faults=1s cut store-3 | store-1, store-2 for 5s"
-
 // TryStore tries a replicated key-value store with one of its bugs, without shrinking.
 func TryStore(t *testing.T, file, bug string, flags ...string) (code int, output string) {
 	t.Helper()
