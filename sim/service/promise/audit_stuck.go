@@ -9,12 +9,12 @@ import (
 	"trial/internal/text/phrase"
 )
 
-// A partition looks stuck if a finished record has waited longer for its commit than any record did without faults. That is cheap to
+// A partition looks stuck if a finished record has waited longer for its commit than is usual without faults. That is cheap to
 // check after each run, but proves nothing. So the run then goes on until the commit comes, for at most LongestPace.
 
 // commitPattern is how a group commits while nothing disturbs it.
 type commitPattern struct {
-	interval time.Duration // the longest wait of a record for its commit
+	interval time.Duration // the median wait of a commit's oldest record; a rebalance can make single waits much longer
 	batch    int           // the most records of a partition in one commit
 	// needsInput says that it may commit only after further records, such as every 100th.
 	needsInput bool
@@ -26,12 +26,18 @@ func (g *groupCommits) pattern(d Disturbances) (p commitPattern, known bool) {
 	if len(advances) == 0 {
 		advances = g.advances
 	}
+	if len(advances) == 0 {
+		return p, false
+	}
+	var waits []time.Duration
 	for _, a := range advances {
-		p.interval, p.batch = max(p.interval, a.At-a.oldest), max(p.batch, a.records)
+		waits, p.batch = append(waits, a.At-a.oldest), max(p.batch, a.records)
 		p.needsInput = p.needsInput || a.oldest < a.input
 	}
 	p.needsInput = p.needsInput && !slices.ContainsFunc(advances, func(a advance) bool { return a.At > a.input+settles }) // a timer
-	return p, len(advances) > 0
+	slices.Sort(waits)
+	p.interval = waits[len(waits)/2]
+	return p, true
 }
 
 // behind is a partition whose committed offset is overdue.

@@ -88,6 +88,23 @@ func TestAStuckCommitIsToldFromASlowOne(t *testing.T) {
 	}
 }
 
+// A rebalance can delay a commit without any fault.
+func TestOneLateCommitHidesNoStuckOne(t *testing.T) {
+	s := newScene(t)
+	for offset := range int64(10) {
+		s.fetchWith("app-1", offset, s.holding(offset, "k"))
+		if offset == 2 {
+			s.now += 2 * time.Minute
+		}
+		if offset < 8 {
+			s.commit("app-1", offset+1, 0)
+		}
+	}
+	if got, waited := s.awaitCommits(oneStop{}, nil); got == nil {
+		t.Errorf("no warning after %v", waited)
+	}
+}
+
 func TestALateCommitOrAFaultEndsTheWait(t *testing.T) {
 	stuck := func(topic string, n int64) bool { return topic == "out" || n < 10 }
 	s := commitScene(t, stuck)
