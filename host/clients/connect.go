@@ -40,7 +40,7 @@ func (p *Pool) Connect(ctx context.Context, id string, timeout, wait time.Durati
 	limited, cancel := context.WithTimeout(ctx, min(wait, 15*time.Second))
 	defer cancel()
 	if err = Retry(limited, func() (err error) { m, err = Metadata(limited, k, false); return err }); errors.Is(err, kerr.SaslAuthenticationFailed) {
-		return nil, fmt.Errorf("the cluster has rejected the login of user %s: check the user, its password and sasl.mechanism in --command-config", props.User())
+		return nil, fmt.Errorf("the cluster has rejected the login of user %s: check the user, its password and sasl.mechanism in --command-config", props.Login().User)
 	} else if err != nil {
 		return nil, fmt.Errorf("no metadata from %s with security.protocol=%s: %w", strings.Join(bootstrap, ","), props.Protocol(), err)
 	}

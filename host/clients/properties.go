@@ -28,8 +28,8 @@ type Properties struct {
 	tls   *tlsconf.Conf // nil without TLS
 }
 
-// User returns the name with which clients log in, or "".
-func (p *Properties) User() string { return p.login.User }
+// Login returns the SASL credentials of the clients. It is zero without SASL.
+func (p *Properties) Login() client.Login { return p.login }
 
 // Protocol returns security.protocol.
 func (p *Properties) Protocol() string {

@@ -1,4 +1,4 @@
-package clients
+package main_test
 
 import (
 	"os"
@@ -9,14 +9,15 @@ import (
 	"time"
 
 	"trial/client"
+	"trial/host/clients"
 )
 
-func read(t *testing.T, lines ...string) (Properties, error) {
+func readProperties(t *testing.T, lines ...string) (clients.Properties, error) {
 	file := filepath.Join(t.TempDir(), "client.properties")
 	if err := os.WriteFile(file, []byte(strings.Join(lines, "\n")), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	return ReadProperties(file)
+	return clients.ReadProperties(file)
 }
 
 func TestBothSpellingsGiveOneLogin(t *testing.T) {
@@ -27,9 +28,9 @@ func TestBothSpellingsGiveOneLogin(t *testing.T) {
 		{"security.protocol=SASL_SSL", "sasl.mechanism=SCRAM-SHA-512", "sasl.username=alice", "sasl.password=${env:PASSWORD}",
 			"config.providers=env", "config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider"},
 	} {
-		p, err := read(t, append(lines, "request.timeout.ms=2000", "linger.ms=5")...)
+		p, err := readProperties(t, append(lines, "request.timeout.ms=2000", "linger.ms=5")...)
 		want := client.Login{Mechanism: client.ScramSHA512, User: "alice", Password: `se"cret`}
-		if err != nil || p.login != want || p.Protocol() != "SASL_SSL" || p.Request != 2*time.Second || !slices.Equal(p.Ignored, []string{"linger.ms"}) {
+		if err != nil || p.Login() != want || p.Protocol() != "SASL_SSL" || p.Request != 2*time.Second || !slices.Equal(p.Ignored, []string{"linger.ms"}) {
 			t.Errorf("%q: %+v, %v", lines, p, err)
 		}
 	}
@@ -47,7 +48,7 @@ func TestWrongPropertiesSayWhatWouldBeRight(t *testing.T) {
 		"security.protocol=SSL enable.ssl.certificate.verification=false":               "ssl.ca.location",
 		"request.timeout.ms=soon":                                                       "a number from 100",
 	} {
-		if _, err := read(t, strings.Fields(lines)...); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "s3cret") {
+		if _, err := readProperties(t, strings.Fields(lines)...); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "s3cret") {
 			t.Errorf("%s: error %v, want %q", lines, err, want)
 		}
 	}
