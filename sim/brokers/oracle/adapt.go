@@ -58,7 +58,7 @@ func (r *otherReplay) adapt(x *Exchange, req kmsg.Request) string {
 	if huge || x.Key() == kmsg.AlterReplicaLogDirs {
 		return byConfig
 	}
-	if version := min(max(req.GetVersion(), offer.MinVersion), offer.MaxVersion); version != req.GetVersion() && !r.convert(req, version) {
+	if version := min(max(req.GetVersion(), offer.MinVersion), offer.MaxVersion); version != req.GetVersion() && !r.Convert(req, version) {
 		return lacksVersion
 	}
 	replaceNumbers(reflect.ValueOf(req), "", r.ids.toTrial)
@@ -81,8 +81,23 @@ func isOfNode(req kmsg.Request) bool {
 	return false
 }
 
-// convert gives a request another version, and reports whether that has kept its meaning and all its fields.
-func (r *otherReplay) convert(req kmsg.Request, version int16) bool {
+// Converter changes the versions of recorded requests. Some versions refer to a topic by its name, and others by its id.
+type Converter struct {
+	recorded   []Topic
+	topicNames map[[16]byte]string // by the ids of both engines
+}
+
+// NewConverter returns a Converter for the topics of a recording.
+func NewConverter(recorded []Topic) *Converter {
+	c := &Converter{recorded: recorded, topicNames: map[[16]byte]string{}}
+	for _, t := range recorded {
+		c.topicNames[t.ID] = t.Name
+	}
+	return c
+}
+
+// Convert gives a request another version, and reports whether that has kept its meaning and all its fields.
+func (c *Converter) Convert(req kmsg.Request, version int16) bool {
 	same, known := sameMeaning[kmsg.Key(req.Key())]
 	was := req.GetVersion()
 	if !known || min(was, version) < same[0] || max(was, version) > same[1] {
@@ -92,18 +107,18 @@ func (r *otherReplay) convert(req kmsg.Request, version int16) bool {
 		return false
 	}
 	fields := req.AppendTo(nil)
-	r.completeTopics(req)
+	c.completeTopics(req)
 	req.SetVersion(version)
 	back := kmsg.RequestForKey(req.Key())
 	back.SetVersion(version)
 	err := back.ReadFrom(req.AppendTo(nil))
-	r.completeTopics(back)
+	c.completeTopics(back)
 	back.SetVersion(was)
 	return err == nil && bytes.Equal(back.AppendTo(nil), fields)
 }
 
 // completeTopics gives each topic of a message both its name and its first id in Kafka, if it has one of them.
-func (r *otherReplay) completeTopics(message any) {
+func (c *Converter) completeTopics(message any) {
 	walk(message, func(_ string, v reflect.Value) {
 		if v.Kind() != reflect.Struct {
 			return
@@ -113,8 +128,8 @@ func (r *otherReplay) completeTopics(message any) {
 			return
 		}
 		if name.String() == "" {
-			name.SetString(r.topicNames[id.Interface().([16]byte)])
-		} else if t := xslices.Find(r.Topics, func(t *Topic) bool { return t.Name == name.String() }); t != nil && id.IsZero() {
+			name.SetString(c.topicNames[id.Interface().([16]byte)])
+		} else if t := xslices.Find(c.recorded, func(t *Topic) bool { return t.Name == name.String() }); t != nil && id.IsZero() {
 			id.Set(reflect.ValueOf(t.ID))
 		}
 	})

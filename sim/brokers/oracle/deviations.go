@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"iter"
 	"reflect"
 	"slices"
 	"strings"
@@ -26,6 +27,17 @@ func deviationOf(d *Difference) *deviation {
 		return nil
 	}
 	return xslices.Find(deviations, func(v *deviation) bool { return (v.apis == nil || slices.Contains(v.apis, d.Key())) && v.fits(d) })
+}
+
+// Deviations yields the reason for each known deviation, which is its key in Result.Deviations, and whether it ends its sequence.
+func Deviations() iter.Seq2[string, bool] {
+	return func(yield func(why string, ends bool) bool) {
+		for _, v := range deviations {
+			if !yield(v.why, v.ends) {
+				return
+			}
+		}
+	}
 }
 
 // deviations lists all expected differences. Keep the entries few and narrow.

@@ -37,6 +37,7 @@ const (
 // otherReplay sends the requests of a recording to another engine. That engine chooses its own ids, and may lack APIs and versions.
 type otherReplay struct {
 	replay
+	*Converter
 	client Client
 	node   *world.ManualClient
 	asked  int // the number of its own requests
@@ -47,22 +48,17 @@ type otherReplay struct {
 	repaired map[int]bool // exchanges whose topics were created by a second request
 	missing  []Topic      // that the engine has not created
 
-	topicNames       map[[16]byte]string   // by the ids of both engines
 	topicIDs         map[[16]byte][16]byte // by those of Kafka
 	members, ofKafka map[string]string     // member ids by those of Kafka, and the reverse
 }
 
 func newOtherReplay(rec *Recording) *otherReplay {
 	n := len(rec.Exchanges)
-	r := &otherReplay{
+	return &otherReplay{
 		replay: replay{Recording: rec, ids: newIDs(), outcomes: make([]Outcome, n)}, offers: map[kmsg.Key]kmsg.ApiVersionsResponseApiKey{},
 		sent: make([]*Exchange, n), skipped: slices.Repeat([]string{afterEnd}, n), repaired: map[int]bool{},
-		topicNames: map[[16]byte]string{}, topicIDs: map[[16]byte][16]byte{}, members: map[string]string{}, ofKafka: map[string]string{},
+		Converter: NewConverter(rec.Topics), topicIDs: map[[16]byte][16]byte{}, members: map[string]string{}, ofKafka: map[string]string{},
 	}
-	for _, t := range rec.Topics {
-		r.topicNames[t.ID] = t.Name
-	}
-	return r
 }
 
 // planFor returns the plan for an engine, with the configs that Kafka had.

@@ -1,4 +1,4 @@
-package oracle
+package oracle_test
 
 import (
 	"fmt"
@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
+	"trial/sim/brokers/oracle"
 )
 
 func must[T any](value T, err error) T {
@@ -20,8 +21,8 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-func replayed(t *testing.T, rec *Recording) *Result {
-	res := must(Replay(rec))
+func replayed(t *testing.T, rec *oracle.Recording) *oracle.Result {
+	res := must(oracle.Replay(rec))
 	t.Logf("seed %d: %v", rec.Seed, res)
 	for _, d := range res.Differences {
 		t.Errorf("%v\n%s", d, d.History())
@@ -39,9 +40,9 @@ func TestTheEngineAnswersAsKafkaDid(t *testing.T) {
 		}
 	}
 	updates := os.Getenv("UPDATE_GOLDEN") != ""
-	var results []*Result
+	var results []*oracle.Result
 	for _, path := range must(filepath.Glob("testdata/*.recording")) {
-		rec := must(Decode(must(os.ReadFile(path))))
+		rec := must(oracle.Decode(must(os.ReadFile(path))))
 		was := rec.Deviating
 		if updates {
 			rec.Deviating = nil
@@ -60,8 +61,8 @@ func TestTheEngineAnswersAsKafkaDid(t *testing.T) {
 	}
 }
 
-func tables(results []*Result) string {
-	sum := func(of func(*Result) int) (n int) {
+func tables(results []*oracle.Result) string {
+	sum := func(of func(*oracle.Result) int) (n int) {
 		for _, r := range results {
 			n += of(r)
 		}
@@ -69,14 +70,14 @@ func tables(results []*Result) string {
 	}
 	var b strings.Builder
 	b.WriteString("\n| known deviation | responses | ends the sequence |\n|---|---|---|\n")
-	for _, v := range deviations {
-		fmt.Fprintf(&b, "| %s | %d | %s |\n", v.why, sum(func(r *Result) int { return r.Deviations[v.why] }), map[bool]string{true: "yes", false: "no"}[v.ends])
+	for why, ends := range oracle.Deviations() {
+		fmt.Fprintf(&b, "| %s | %d | %s |\n", why, sum(func(r *oracle.Result) int { return r.Deviations[why] }), map[bool]string{true: "yes", false: "no"}[ends])
 	}
 	b.WriteString("\n| API of brokers | versions in both | compared requests |\n|---|---|---|\n")
-	first := must(Decode(Sample()[0])).Exchanges[0]
+	first := must(oracle.Decode(oracle.Sample()[0])).Exchanges[0]
 	for _, k := range first.Decode(first.Outcome).(*kmsg.ApiVersionsResponse).ApiKeys {
 		key := kmsg.Key(k.ApiKey)
-		fmt.Fprintf(&b, "| %s | %d-%d | %d |\n", key.Name(), k.MinVersion, k.MaxVersion, sum(func(r *Result) int { return r.Compared[key] }))
+		fmt.Fprintf(&b, "| %s | %d-%d | %d |\n", key.Name(), k.MinVersion, k.MaxVersion, sum(func(r *oracle.Result) int { return r.Compared[key] }))
 	}
 	return b.String()
 }
@@ -91,19 +92,19 @@ func TestOtherRecordings(t *testing.T) {
 		t.Fatalf("%s has no file *.recording", dir)
 	}
 	for _, path := range paths {
-		replayed(t, must(Decode(must(os.ReadFile(path)))))
+		replayed(t, must(oracle.Decode(must(os.ReadFile(path)))))
 	}
 }
 
 func TestDifferencesAreFound(t *testing.T) {
-	rec := must(Decode(Sample()[0]))
+	rec := must(oracle.Decode(oracle.Sample()[0]))
 	rec.Deviating = nil
 	rec.Settings["group.consumer.session.timeout.ms"] = "12710" // 1.4 s more
 	rec.Settings["group.share.heartbeat.interval.ms"] = "5001"
-	created := rec.Exchanges[slices.IndexFunc(rec.Exchanges, func(x *Exchange) bool { return x.Key() == kmsg.CreateTopics })]
+	created := rec.Exchanges[slices.IndexFunc(rec.Exchanges, func(x *oracle.Exchange) bool { return x.Key() == kmsg.CreateTopics })]
 	created.Took += clock.Second
-	found := fmt.Sprint(must(Replay(rec)).Differences)
-	for _, want := range []string{"ConsumerGroup", "HeartbeatIntervalMillis: Kafka: 5000, Trial: 5001", delay + ": Kafka: 1.0"} {
+	found := fmt.Sprint(must(oracle.Replay(rec)).Differences)
+	for _, want := range []string{"ConsumerGroup", "HeartbeatIntervalMillis: Kafka: 5000, Trial: 5001", ".(delay): Kafka: 1.0"} {
 		if !strings.Contains(found, want) {
 			t.Errorf("no difference with %q in %s", want, found)
 		}
@@ -111,7 +112,7 @@ func TestDifferencesAreFound(t *testing.T) {
 }
 
 func TestAnotherFileIsNoRecording(t *testing.T) {
-	_, err := Decode([]byte("plan 1"))
+	_, err := oracle.Decode([]byte("plan 1"))
 	if err == nil {
 		t.Error("want an error")
 	}
