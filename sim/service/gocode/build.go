@@ -17,6 +17,7 @@ import (
 
 	"trial/sim/linux"
 	"trial/sim/service/gobuild"
+	"trial/sim/service/gocode/instrument"
 )
 
 //go:embed agent/agent.go agent/values.go
@@ -24,9 +25,6 @@ var agentFiles embed.FS
 
 // agentFolder is the place of the agent in the user's module.
 const agentFolder = "_trial"
-
-// unfitFlag matches the flags that rewrite files themselves, or that would report the reads of the agent.
-var unfitFlag = regexp.MustCompile(`(?:^|\s)-?(-overlay|-cover(?:pkg|mode)|-(?:cover|race|msan|asan)(?:\s|$|=true))`)
 
 // moduleLine matches the path in a go.mod. Go tests link this package, so golang.org/x/mod would need a line in their go.sum.
 var moduleLine = regexp.MustCompile(`(?m)^\s*module[\s("]+([\w.~+-]+(?:/[\w.~+-]+)*)`)
@@ -88,14 +86,14 @@ func overlay(ctx context.Context, p gobuild.Package, code *linux.CodeSetting, se
 		return nil, err
 	}
 	goMod, goFlags, _ := strings.Cut(settings, "\n")
-	if match := unfitFlag.FindStringSubmatch(goFlags + " " + strings.Join(p.Flags, " ")); match != nil {
-		return nil, errors.New("it is built with " + strings.TrimSpace(match[1]))
+	if flag := instrument.UnfitFlag(goFlags + " " + strings.Join(p.Flags, " ")); flag != "" {
+		return nil, errors.New("it is built with " + flag)
 	}
 	packages, err := list(ctx, p)
 	if err != nil {
 		return nil, err
 	}
-	if main := packages[len(packages)-1]; main.isLocal() && main.Module != nil { // the root of a workspace has no go.mod
+	if main := packages[len(packages)-1]; main.IsLocal() && main.Module != nil { // the root of a workspace has no go.mod
 		goMod = filepath.Join(main.Module.Dir, "go.mod")
 	}
 	text, _ := os.ReadFile(goMod)
@@ -103,25 +101,36 @@ func overlay(ctx context.Context, p gobuild.Package, code *linux.CodeSetting, se
 	if module == nil {
 		return nil, errors.New("it is in no module")
 	}
-	files, sites := map[string][]byte{}, &table{agent: string(module[1]) + "/" + agentFolder}
-	sources, err := load(packages, code)
+	files, sites := map[string][]byte{}, &instrument.Table{Agent: string(module[1]) + "/" + agentFolder}
+	sources, err := instrument.Load(packages, code.Owns)
 	if err != nil {
 		return nil, withVersions(ctx, p, err)
 	}
 	for _, s := range sources {
-		s.compiledAs = seenAt(s.path)
-		files[s.path] = sites.rewrite(s)
+		s.CompiledAs = seenAt(s.Path)
+		files[s.Path] = sites.Rewrite(s)
 	}
-	if len(sites.flags) == 0 {
+	if sites.Len() == 0 {
 		return nil, errors.New("none of its files is both in your modules and selected by --code")
 	}
 	dir := filepath.Join(filepath.Dir(goMod), agentFolder)
-	files[filepath.Join(dir, "table.go")] = sites.source()
+	files[filepath.Join(dir, "table.go")] = sites.Source()
 	entries, _ := agentFiles.ReadDir("agent")
 	for _, e := range entries {
 		files[filepath.Join(dir, e.Name())], _ = agentFiles.ReadFile("agent/" + e.Name())
 	}
 	return files, nil
+}
+
+// list returns the packages of a program. The main one is the last.
+func list(ctx context.Context, p gobuild.Package) (all []instrument.Package, err error) {
+	text, err := p.Run(ctx, "list", "-deps", "-export", "-json=ImportPath,Dir,Export,GoFiles,CgoFiles,EmbedFiles,Imports,ImportMap,Module")
+	for d := json.NewDecoder(strings.NewReader(text)); err == nil && (d.More() || all == nil); {
+		var x instrument.Package
+		err = d.Decode(&x)
+		all = append(all, x)
+	}
+	return all, err
 }
 
 // writeOverlay returns the value of the flag -overlay.

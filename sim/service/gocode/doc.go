@@ -4,8 +4,6 @@
 // # Invariants
 //
 //   - no file of the user changes
-//   - the rewriting only inserts text without line feeds, so line numbers stay as they are
-//   - a site declares nothing, calls no code of the user, and compiles with every version of the language
 //
 // # What is instrumented
 //
@@ -16,5 +14,5 @@
 // A path into another module is built there, with that module's go.mod, vendor and go.work, ignoring -mod=mod and
 // -modfile in GOFLAGS. If the directory builds only as a replacement in the current module, it is built that way.
 //
-// Not here: the plain build (gobuild), what Trial does with the messages (sim/linux).
+// Not here: the plain build (gobuild), the rewriting (instrument), what Trial does with the messages (sim/linux).
 package gocode

@@ -1,4 +1,4 @@
-package gocode
+package instrument
 
 import (
 	"go/ast"
@@ -40,7 +40,7 @@ func (r *rewriter) callsOf(s ast.Stmt) (x site) {
 
 // libraryOf returns the receiver of a function that may make a request. It is "" if the source does not tell it.
 func (r *rewriter) libraryOf(e *ast.SelectorExpr) (receiver string, ok bool) {
-	object := r.info.Uses[e.Sel]
+	object := r.Info.Uses[e.Sel]
 	f, isFunction := object.(*types.Func)
 	if !isFunction || f.Pkg() == nil {
 		return "", object == nil
@@ -61,7 +61,7 @@ func (r *rewriter) receiverOf(function ast.Expr) string {
 	if !ok {
 		return ""
 	}
-	f, ok := r.info.Uses[e.Sel].(*types.Func)
+	f, ok := r.Info.Uses[e.Sel].(*types.Func)
 	if !ok || f.Pkg() == nil {
 		return ""
 	} else if receiver := f.Signature().Recv(); receiver != nil {

@@ -1,4 +1,4 @@
-package gocode
+package instrument
 
 import (
 	"cmp"
@@ -15,7 +15,7 @@ const agentName = "_trial_"
 
 // rewriter puts a site before each statement that begins a line.
 type rewriter struct {
-	*source
+	*Source
 	first int // the flag of the first site
 	sites []site
 	edits []edit
@@ -37,10 +37,10 @@ type edit struct {
 	text string
 }
 
-// rewrite adds the sites of a file to the table, and returns its new text.
-func (t *table) rewrite(s *source) (text []byte) {
-	r := &rewriter{source: s, first: len(t.flags), uses: usesIn(s)}
-	for _, d := range s.tree.Decls {
+// Rewrite adds the sites of a file to the table, and returns its new text.
+func (t *Table) Rewrite(s *Source) (text []byte) {
+	r := &rewriter{Source: s, first: len(t.flags), uses: usesIn(s)}
+	for _, d := range s.Tree.Decls {
 		r.name = "init"
 		if f, ok := d.(*ast.FuncDecl); !ok {
 			r.closures(d)
@@ -48,11 +48,11 @@ func (t *table) rewrite(s *source) (text []byte) {
 			r.define(functionName(f), f, f.Type, f.Body)
 		}
 	}
-	if at := s.tree.Name.End(); s.compiledAs != s.path {
-		r.insert(at, "/*line %s:%d:1*/", s.compiledAs, s.lines.Line(at))
+	if at := s.Tree.Name.End(); s.CompiledAs != s.Path {
+		r.insert(at, "/*line %s:%d:1*/", s.CompiledAs, s.lines.Line(at))
 	}
 	if len(r.sites) > 0 {
-		r.insert(s.tree.Name.End(), "; import %s %q", agentName, t.agent)
+		r.insert(s.Tree.Name.End(), "; import %s %q", agentName, t.Agent)
 	}
 	t.add(s, r.sites)
 	slices.SortStableFunc(r.edits, func(a, b edit) int { return cmp.Compare(a.at, b.at) })

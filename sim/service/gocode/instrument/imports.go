@@ -1,4 +1,4 @@
-package gocode
+package instrument
 
 import (
 	"cmp"
@@ -20,8 +20,8 @@ func (f importFunc) Import(path string) (*types.Package, error) { return f(path)
 
 // importerFor returns the types of the packages that the user's code imports. The export data of the compiler is the fast way,
 // but a newer Go than Trial's may have another format.
-func importerFor(fset *token.FileSet, packages []listed) types.Importer {
-	byPath := map[string]listed{}
+func importerFor(fset *token.FileSet, packages []Package) types.Importer {
+	byPath := map[string]Package{}
 	for _, p := range packages {
 		byPath[p.ImportPath] = p
 	}
@@ -30,13 +30,13 @@ func importerFor(fset *token.FileSet, packages []listed) types.Importer {
 		_, err := compiled(path)
 		return err != nil && path != "C"
 	}
-	if slices.ContainsFunc(packages, func(p listed) bool { return p.isLocal() && slices.ContainsFunc(p.Imports, unreadable) }) {
+	if slices.ContainsFunc(packages, func(p Package) bool { return p.IsLocal() && slices.ContainsFunc(p.Imports, unreadable) }) {
 		return &fromSources{fset, byPath, map[string]*types.Package{"unsafe": types.Unsafe}}
 	}
 	return compiled
 }
 
-func fromExports(fset *token.FileSet, byPath map[string]listed) importFunc {
+func fromExports(fset *token.FileSet, byPath map[string]Package) importFunc {
 	gc := importer.ForCompiler(fset, "gc", func(path string) (io.ReadCloser, error) { return os.Open(byPath[path].Export) })
 	return func(path string) (p *types.Package, err error) {
 		defer func() {
@@ -51,7 +51,7 @@ func fromExports(fset *token.FileSet, byPath map[string]listed) importFunc {
 // fromSources reads the declarations of packages. One that uses a newer feature of the language loses only its own type.
 type fromSources struct {
 	fset   *token.FileSet
-	byPath map[string]listed
+	byPath map[string]Package
 	done   map[string]*types.Package
 }
 

@@ -1,4 +1,4 @@
-package gocode
+package instrument
 
 import (
 	"cmp"
@@ -40,7 +40,7 @@ func hasError(t types.Type) bool {
 }
 
 func (r *rewriter) isError(e ast.Expr) bool {
-	if t := r.info.TypeOf(e); isKnown(t) {
+	if t := r.Info.TypeOf(e); isKnown(t) {
 		return hasError(t)
 	}
 	return errorName.MatchString(types.ExprString(e))
@@ -120,13 +120,13 @@ func (r *rewriter) handlerOfComparison(e *ast.BinaryExpr, equal bool, before []a
 		value, other = other, value
 	}
 	// A constant may be the code for no error, so a value that equals one proves nothing.
-	isVariable := !isName(other, "nil") && r.info.Types[other].Value == nil
+	isVariable := !isName(other, "nil") && r.Info.Types[other].Value == nil
 	switch {
 	case !equal && isName(other, "nil"), equal && isVariable: // err != nil, err == io.EOF
 		return r.handlerOf(value, before)
 	case !equal && isCallOf(value, "len") && types.ExprString(other) == "0": // len(errs) > 0
 		list := value.(*ast.CallExpr).Args[0]
-		if t, ok := r.info.TypeOf(list).(*types.Slice); ok && hasError(t.Elem()) {
+		if t, ok := r.Info.TypeOf(list).(*types.Slice); ok && hasError(t.Elem()) {
 			return r.newHandler(list, before)
 		}
 	}
@@ -181,7 +181,7 @@ func (r *rewriter) holderOf(e ast.Expr) types.Object {
 	case *ast.SelectorExpr:
 		return r.holderOf(e.X)
 	case *ast.Ident:
-		if v, ok := r.info.ObjectOf(e).(*types.Var); ok && e.Name != "_" {
+		if v, ok := r.Info.ObjectOf(e).(*types.Var); ok && e.Name != "_" {
 			return v
 		}
 	}
@@ -254,7 +254,7 @@ func (r *rewriter) handlerOfType(c *ast.CaseClause) *handler {
 		return nil
 	}
 	h := &handler{value: "nil"}
-	if own := r.info.Scopes[c]; own != nil {
+	if own := r.Info.Scopes[c]; own != nil {
 		for _, name := range own.Names() {
 			if own.Lookup(name).Pos() < c.Pos() {
 				h.value = name

@@ -1,4 +1,4 @@
-package gocode
+package instrument
 
 import (
 	"encoding/json"
@@ -22,16 +22,19 @@ type site struct {
 	Receiver string `json:"receiver,omitempty"`
 }
 
-// table has the sites of a program.
-type table struct {
-	agent string // its import path
+// Table has the sites of a program.
+type Table struct {
+	Agent string // its import path
 	flags []byte
 	parts []byte // the elements of agent.parts
 	own   map[string]bool
 }
 
+// Len returns the number of sites.
+func (t *Table) Len() int { return len(t.flags) }
+
 // add appends the sites of a file.
-func (t *table) add(s *source, sites []site) {
+func (t *Table) add(s *Source, sites []site) {
 	t.own = s.own
 	for part := range slices.Chunk(sites, sitesInMessage) {
 		first, function := len(t.flags), ""
@@ -46,12 +49,12 @@ func (t *table) add(s *source, sites []site) {
 			function = x.Function
 		}
 		text, _ := json.Marshal(part)
-		t.parts = fmt.Appendf(t.parts, "{path: %q, trimmed: %q, first: %d, sites: %q},\n", s.compiledAs, s.trimmed, first, text)
+		t.parts = fmt.Appendf(t.parts, "{path: %q, trimmed: %q, first: %d, sites: %q},\n", s.CompiledAs, s.trimmed, first, text)
 	}
 }
 
-// source returns the file that replaces agent/table.go.
-func (t *table) source() []byte {
+// Source returns the file that replaces agent/table.go.
+func (t *Table) Source() []byte {
 	const format = "package agent\nvar Flags [%d]byte\nvar firstFlags = %q\nvar parts = []part{\n%s}\nvar ownPackages = %#v\n"
 	return fmt.Appendf(nil, format, len(t.flags), t.flags, t.parts, t.own)
 }

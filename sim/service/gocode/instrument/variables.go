@@ -1,4 +1,4 @@
-package gocode
+package instrument
 
 import (
 	"cmp"
@@ -13,11 +13,11 @@ const mostVariables, deepestText = 6, 10
 
 func within(n ast.Node, at token.Pos) bool { return n.Pos() <= at && at < n.End() }
 
-func usesIn(s *source) map[types.Object][]token.Pos {
+func usesIn(s *Source) map[types.Object][]token.Pos {
 	uses := map[types.Object][]token.Pos{}
-	for n := range ast.Preorder(s.tree) {
+	for n := range ast.Preorder(s.Tree) {
 		if id, ok := n.(*ast.Ident); ok {
-			uses[s.info.Uses[id]] = append(uses[s.info.Uses[id]], id.Pos())
+			uses[s.Info.Uses[id]] = append(uses[s.Info.Uses[id]], id.Pos())
 		}
 	}
 	return uses
@@ -26,7 +26,7 @@ func usesIn(s *source) map[types.Object][]token.Pos {
 // variables returns those at a place that may have the record in work. The agent takes the first record among them. So those of the
 // current turn of a loop come first, and an input comes before the output that is made from it.
 func (r *rewriter) variables(at token.Pos) (names []string) {
-	file := r.info.Scopes[r.tree]
+	file := r.Info.Scopes[r.Tree]
 	innermost := file.Innermost(at)
 	var own, outer []types.Object
 	for s := innermost; s != nil && s != file; s = s.Parent() {
