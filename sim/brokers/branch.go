@@ -89,7 +89,7 @@ func (s *Series) Run(p plan.Plan) run.Result {
 
 // RunWith runs a plan with options that only observe it. It asks for new ones if it must repeat the run cold.
 func (s *Series) RunWith(p plan.Plan, options func() run.RunOptions) (res run.Result) {
-	snapshot, at := s.snapshotFor(p)
+	snapshot, at := s.SnapshotFor(p)
 	warm := snapshot.Ready()
 	void := snapshot.Run(context.Background(), func(b *supervisor.Branch) {
 		own := p
@@ -109,7 +109,8 @@ func (s *Series) RunWith(p plan.Plan, options func() run.RunOptions) (res run.Re
 	return res
 }
 
-func (s *Series) snapshotFor(p plan.Plan) (*supervisor.Snapshot, clock.Instant) {
+// SnapshotFor returns the copy from which a plan runs, and its branch point. It releases the previous copy if the plan begins differently.
+func (s *Series) SnapshotFor(p plan.Plan) (*supervisor.Snapshot, clock.Instant) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if beginningOf(p, s.at) != s.beginning {

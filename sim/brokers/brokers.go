@@ -13,6 +13,7 @@ import (
 	"trial/internal/text/phrase"
 	"trial/sim"
 	"trial/sim/brokers/internal/observe"
+	"trial/sim/brokers/nodelog"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"
@@ -34,7 +35,7 @@ type brokers struct {
 	seen      *observe.Observer
 	nodes     []*node
 	services  services
-	logs      map[string]*output // by machine
+	logs      map[string]*nodelog.Output // by machine
 	point     branching
 	closed    bool
 	notes     []string
@@ -66,10 +67,10 @@ func attach(w *world.Cluster, first, upgrade *software, point branching) (*broke
 			return nil, err
 		}
 	}
-	b := &brokers{w: w, described: &first.machines, point: point, logs: map[string]*output{}, faultsEnded: clock.Never, healed: clock.Never}
+	b := &brokers{w: w, described: &first.machines, point: point, logs: map[string]*nodelog.Output{}, faultsEnded: clock.Never, healed: clock.Never}
 	b.seen = observe.New(w.Plan, w.Disks(), w.EmitFor)
 	for _, name := range plan.LogNames(w.Plan) {
-		b.logs[name] = &output{}
+		b.logs[name] = &nodelog.Output{}
 	}
 	for i, name := range w.Plan.BrokerNames() {
 		b.nodes = append(b.nodes, &node{b: b, id: int32(i + 1), name: name, software: first, upgrade: upgrade, log: b.logs[name]})
@@ -108,14 +109,14 @@ func (b *brokers) printed(l linux.Line) {
 		b.note(l.Machine, kind, l.Text)
 		return
 	}
-	b.logs[l.Machine].add(b.w.Now(), world.Printed, l.Text)
+	b.logs[l.Machine].Add(b.w.Now(), world.Printed, l.Text)
 	if id := b.w.NodeID(l.Machine); !world.IsService(id) {
 		b.nodes[id-1].printed(l.Text)
 	}
 }
 
 func (b *brokers) note(machine string, kind world.LineKind, text string) {
-	b.logs[machine].add(b.w.Now(), kind, "* "+machine+" "+text)
+	b.logs[machine].Add(b.w.Now(), kind, "* "+machine+" "+text)
 }
 
 // Node implements world.Brokers.
@@ -149,7 +150,7 @@ func (b *brokers) FlushMappings() {
 // Suspects implements world.Brokers.
 func (b *brokers) Suspects() (notes []string) {
 	for _, n := range b.nodes {
-		notes = append(notes, n.log.suspects(n.name)...)
+		notes = append(notes, n.log.Suspects(n.name)...)
 	}
 	return notes
 }
@@ -157,7 +158,7 @@ func (b *brokers) Suspects() (notes []string) {
 // Close implements world.Brokers.
 func (b *brokers) Close() world.EngineReport {
 	r := world.EngineReport{Hash: b.programs.ProgramsHash(), Notes: slices.Concat(b.described.Notes, b.notes, b.serviceNotes())}
-	r.Logs = xslices.Map(plan.LogNames(b.w.Plan), func(name string) world.Log { return b.logs[name].lines })
+	r.Logs = xslices.Map(plan.LogNames(b.w.Plan), func(name string) world.Log { return b.logs[name].Lines })
 	for _, m := range supervisor.MissingMechanisms() {
 		r.Notes = append(r.Notes, m.Note())
 	}

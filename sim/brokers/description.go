@@ -18,15 +18,15 @@ import (
 	"trial/sim/kafkadist"
 )
 
-// description says how to run the nodes of an engine. docs/reference/engines.md explains its keys.
-type description struct {
+// Description says how to run the nodes of an engine. docs/reference/engines.md explains its keys.
+type Description struct {
 	Kafka      string              `yaml:"kafka"`
 	Metadata   plan.MetadataSource `yaml:"metadata"`
 	Logs       string              `yaml:"logs"`
 	Brokers    int32               `yaml:"max_brokers"`
 	Durability plan.Durability     `yaml:"durability"`
-	Node       *role               `yaml:"node"`
-	ZooKeeper  *role               `yaml:"zookeeper"`
+	Node       *Role               `yaml:"node"`
+	ZooKeeper  *Role               `yaml:"zookeeper"`
 
 	// A MachineReader reads these keys.
 	Services yaml.Node `yaml:"services"`
@@ -39,8 +39,8 @@ type description struct {
 	java    *java // nil unless the engine is a release of Apache Kafka
 }
 
-// role describes the broker or the ZooKeeper server of an engine. Commands and files are templates for Values.
-type role struct {
+// Role describes the broker or the ZooKeeper server of an engine. Commands and files are templates for Values.
+type Role struct {
 	Files     map[string]string `yaml:"files"`
 	Format    string            `yaml:"format"`
 	Formatted string            `yaml:"formatted"`
@@ -57,8 +57,9 @@ type role struct {
 
 var stopSignals = map[string]syscall.Signal{"": syscall.SIGTERM, "SIGTERM": syscall.SIGTERM, "SIGINT": syscall.SIGINT, "SIGKILL": syscall.SIGKILL}
 
-func parseDescription(text, dir string) (*description, error) {
-	d := &description{Kafka: "4.0", Metadata: plan.FromRequests, Logs: "own", Durability: plan.InISR, dir: dir}
+// ParseDescription reads and checks a description whose commands run in dir.
+func ParseDescription(text, dir string) (*Description, error) {
+	d := &Description{Kafka: "4.0", Metadata: plan.FromRequests, Logs: "own", Durability: plan.InISR, dir: dir}
 	_, err := yamlfile.Decode(text, d)
 	if err != nil {
 		return nil, err
@@ -96,7 +97,7 @@ var unknownFunction = regexp.MustCompile(`function "\w+" not defined`)
 
 var fileName = regexp.MustCompile(`^\w[\w.-]*$`)
 
-func (r *role) check(key string) (err error) {
+func (r *Role) check(key string) (err error) {
 	switch {
 	case r == nil:
 		return nil
@@ -123,7 +124,7 @@ func (r *role) check(key string) (err error) {
 }
 
 // port returns the port for clients.
-func (r *role) port() uint16 {
+func (r *Role) port() uint16 {
 	if r != nil && r.Port != nil {
 		return uint16(*r.Port)
 	}
@@ -131,8 +132,8 @@ func (r *role) port() uint16 {
 	return usual
 }
 
-func (r *role) checkTemplates(key string) error {
-	if _, err := r.render(valuesOf(&plan.Plan{Brokers: 1}, 1)); err != nil {
+func (r *Role) checkTemplates(key string) error {
+	if _, err := r.Render(ValuesOf(&plan.Plan{Brokers: 1}, 1)); err != nil {
 		if m := unknownValue.FindStringSubmatch(err.Error()); m != nil {
 			err = fmt.Errorf("%s: there is no value .%s; there are %s", m[1], m[2], valueNames())
 		} else if unknownFunction.MatchString(err.Error()) {
@@ -143,14 +144,15 @@ func (r *role) checkTemplates(key string) error {
 	return nil
 }
 
-// launch is a role for one start of one node.
-type launch struct {
-	format, start []string          // format is nil if the role has none
-	files         map[string][]byte // by their absolute paths
-	env           []string
+// Launch is a role for one start of one node.
+type Launch struct {
+	Format, Start []string          // Format is nil if the role has none
+	Files         map[string][]byte // by their absolute paths
+	Env           []string
 }
 
-func (r *role) render(v Values) (l launch, err error) {
+// Render expands the templates of a role for one node.
+func (r *Role) Render(v Values) (l Launch, err error) {
 	expand := func(name, text string) string {
 		text, wrong := expandTemplate(name, text, v)
 		err = cmp.Or(err, wrong)
@@ -164,17 +166,17 @@ func (r *role) render(v Values) (l launch, err error) {
 		err = cmp.Or(err, wrong)
 		return args
 	}
-	l = launch{format: command("format", r.Format), start: command("start", r.Start), files: map[string][]byte{}}
-	if r.image != nil && l.start == nil {
-		l.start = r.image.Command
+	l = Launch{Format: command("format", r.Format), Start: command("start", r.Start), Files: map[string][]byte{}}
+	if r.image != nil && l.Start == nil {
+		l.Start = r.image.Command
 	}
 	for _, variable := range r.env {
-		l.env = append(l.env, expand("environment", variable))
+		l.Env = append(l.Env, expand("environment", variable))
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Files)) {
-		l.files[v.Config+"/"+name] = []byte(expand(name, r.Files[name]))
+		l.Files[v.Config+"/"+name] = []byte(expand(name, r.Files[name]))
 	}
-	if err == nil && len(l.start) == 0 {
+	if err == nil && len(l.Start) == 0 {
 		err = fmt.Errorf("start: the command is empty for %s", v.Host)
 	}
 	return l, err

@@ -8,7 +8,7 @@ import (
 )
 
 // describeEnsemble describes a release of ZooKeeper without brokers. Its servers are those that Kafka gets.
-func describeEnsemble(name string, progress io.Writer) (*description, error) {
+func describeEnsemble(name string, progress io.Writer) (*Description, error) {
 	release, err := kafkadist.GetZooKeeper(name, progress)
 	if err != nil {
 		return nil, err
@@ -17,7 +17,7 @@ func describeEnsemble(name string, progress io.Writer) (*description, error) {
 	if err != nil {
 		return nil, err
 	}
-	d, err := parseDescription(kafkaDescription, "/")
+	d, err := ParseDescription(kafkaDescription, "/")
 	if err != nil {
 		return nil, err
 	}
@@ -27,4 +27,4 @@ func describeEnsemble(name string, progress io.Writer) (*description, error) {
 }
 
 // isEnsemble reports whether the engine is ZooKeeper alone.
-func (d *description) isEnsemble() bool { return d.Node == nil }
+func (d *Description) isEnsemble() bool { return d.Node == nil }

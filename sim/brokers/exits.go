@@ -50,7 +50,7 @@ func (n *node) exited(status supervisor.Status) {
 	n.software.collect(n.Computer)
 	n.Computer.FlushDisks()
 	n.Lost()
-	cause := n.log.cause()
+	cause := n.log.Cause()
 	n.note(world.PlainNote, fmt.Sprint("has ended: ", status))
 	fail := func(rule, code, what string) {
 		code += ": " + phrase.WithoutValues(cause) // only the broker's own words tell its exits apart

@@ -16,6 +16,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/sim"
+	"trial/sim/brokers/nodelog"
 	"trial/sim/cluster/world"
 	"trial/sim/linux"
 	"trial/sim/linux/supervisor"
@@ -27,13 +28,13 @@ func (s *software) formatVolumes(w *world.Cluster, id int32) error {
 	if s.java == nil || w.Plan.UsesZooKeeper() {
 		return nil
 	}
-	v := (&software{description: s.description}).values(w.Plan, id)
+	v := (&software{Description: s.Description}).values(w.Plan, id)
 	v.Rack = ""
-	l, err := s.Node.render(v)
+	l, err := s.Node.Render(v)
 	if err != nil {
 		return err
 	}
-	path, err := cached("format", fmt.Sprintf("%s %s %s", s.java.identity(), strings.Replace(l.format[2], v.Java, "", 1), l.files), func() ([]byte, error) { return s.format(v, l) })
+	path, err := cached("format", fmt.Sprintf("%s %s %s", s.java.identity(), strings.Replace(l.Format[2], v.Java, "", 1), l.Files), func() ([]byte, error) { return s.format(v, l) })
 	if err != nil {
 		return err
 	}
@@ -50,24 +51,24 @@ func (s *software) formatVolumes(w *world.Cluster, id int32) error {
 }
 
 // format runs the command in virtual time, so that its random ids are the same each time. It returns the files of the volumes.
-func (s *software) format(v Values, l launch) ([]byte, error) {
+func (s *software) format(v Values, l Launch) ([]byte, error) {
 	sup, err := supervisor.New(supervisor.Config{Seed: uint64(v.ID), Epoch: time.UnixMilli(sim.DefaultEpochMs), Patience: patience})
 	if err != nil {
 		return nil, err
 	}
 	defer sup.Close()
 	go sup.Watch()
-	m := sup.NewMachine(supervisor.MachineConfig{Name: "format", IP: linux.IPOf(engine.NodeID(v.ID)), Net: offline{}, Hosts: hosts(v), Files: l.files})
-	var log output
+	m := sup.NewMachine(supervisor.MachineConfig{Name: "format", IP: linux.IPOf(engine.NodeID(v.ID)), Net: offline{}, Hosts: hosts(v), Files: l.Files})
+	var log nodelog.Output
 	var status *supervisor.Status
-	_, err = m.Start(supervisor.Command{Args: l.format, Env: s.environment(), Dir: s.dir,
-		Output: func(_ int, line string) { log.add(clock.Instant(sup.Now()), world.Printed, line) }, Exited: func(s supervisor.Status) { status = &s }})
+	_, err = m.Start(supervisor.Command{Args: l.Format, Env: s.environment(), Dir: s.dir,
+		Output: func(_ int, line string) { log.Add(clock.Instant(sup.Now()), world.Printed, line) }, Exited: func(s supervisor.Status) { status = &s }})
 	for err == nil && status == nil && sup.Now() < time.Minute {
 		sup.AdvanceTo(sup.Next())
 		err = sup.Step()
 	}
 	if err != nil || status == nil || !status.OK() {
-		return nil, errors.Join(err, fmt.Errorf("%s cannot be formatted: %s", v.Host, log.cause()))
+		return nil, errors.Join(err, fmt.Errorf("%s cannot be formatted: %s", v.Host, log.Cause()))
 	}
 	var volumes []map[string][]byte
 	for _, path := range v.Volumes {

@@ -26,7 +26,7 @@ var kafkaDescription string
 
 // driver is the world.Driver of a loaded engine.
 type driver struct {
-	first, upgrade *description // upgrade may be nil
+	first, upgrade *Description // upgrade may be nil
 	progress       io.Writer
 	branching      branching
 	file           string
@@ -106,7 +106,7 @@ func LoadWith(name string, progress io.Writer, read MachineReader) (*plan.Engine
 	return firstrun.AskWithLogs(e, DefaultLogs)
 }
 
-func describe(name string, zooKeeper bool, progress io.Writer, read MachineReader) (*description, error) {
+func describe(name string, zooKeeper bool, progress io.Writer, read MachineReader) (*Description, error) {
 	if release, alone := strings.CutPrefix(name, plan.EnsemblePrefix); alone {
 		if zooKeeper {
 			return nil, fmt.Errorf("%s has no brokers, and --brokers sets the number of its servers; for Kafka with ZooKeeper, write kafka:3.9.0,zookeeper=3", name)
@@ -144,7 +144,7 @@ func describe(name string, zooKeeper bool, progress io.Writer, read MachineReade
 	if err != nil {
 		return nil, err
 	}
-	d, err := parseDescription(string(text), dir)
+	d, err := ParseDescription(string(text), dir)
 	if err != nil {
 		return nil, yamlfile.In(name, err)
 	} else if zooKeeper && d.Metadata != plan.FromZooKeeper {
@@ -163,7 +163,7 @@ func checkRelease(v kafkadist.Version, zooKeeper bool) error {
 	return nil
 }
 
-func describeKafka(release *kafkadist.Release, zooKeeper bool) (*description, error) {
+func describeKafka(release *kafkadist.Release, zooKeeper bool) (*Description, error) {
 	if err := checkRelease(release.Version, zooKeeper); err != nil {
 		return nil, err
 	}
@@ -171,7 +171,7 @@ func describeKafka(release *kafkadist.Release, zooKeeper bool) (*description, er
 	if err != nil {
 		return nil, err
 	}
-	d, err := parseDescription(kafkaDescription, "/")
+	d, err := ParseDescription(kafkaDescription, "/")
 	if err != nil {
 		return nil, err
 	}

@@ -56,7 +56,7 @@ func (k *machineKeys) given() bool {
 }
 
 // readMachines completes a description that has keys of trial.yaml.
-func (d *description) readMachines(file string, read MachineReader) error {
+func (d *Description) readMachines(file string, read MachineReader) error {
 	switch {
 	case d.Services.IsZero() && !d.Node.Keys.given():
 		return nil
@@ -78,9 +78,9 @@ func (d *description) readMachines(file string, read MachineReader) error {
 }
 
 // root returns the files of the role's machines, or nil for those of this computer.
-func (r *role) root() *supervisor.Root { return cmp.Or(r.image, &Image{}).Root }
+func (r *Role) root() *supervisor.Root { return cmp.Or(r.image, &Image{}).Root }
 
-func (r *role) stopSignal() syscall.Signal {
+func (r *Role) stopSignal() syscall.Signal {
 	if r.Stop == "" && r.image != nil && r.image.Stop != 0 {
 		return r.image.Stop
 	}

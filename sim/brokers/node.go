@@ -11,6 +11,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
+	"trial/sim/brokers/nodelog"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 	"trial/sim/linux"
@@ -25,7 +26,7 @@ type node struct {
 	name              string
 	software, upgrade *software
 	files             map[string][]byte // of the machine; they change with each start
-	log               *output
+	log               *nodelog.Output
 	starts            int
 	wasReady          bool // in any incarnation
 	failedStarts      int  // in a row
@@ -36,7 +37,7 @@ type node struct {
 // life is one incarnation of a node.
 type life struct {
 	h          engine.Host
-	role       *role
+	role       *Role
 	values     Values
 	env        []string
 	ready      bool
@@ -125,23 +126,23 @@ func (n *node) Boot(h engine.Host) {
 	v := n.software.values(w.Plan, n.id)
 	v.Settings, v.Replaced = w.Plan.SettingsAt(w.Now()), n.starts > 0
 	n.life, n.starts = &life{h: h, role: n.software.role(v), values: v, begun: w.Now()}, n.starts+1
-	l, err := n.role.render(v)
+	l, err := n.role.Render(v)
 	if n.b.check(err); err != nil {
 		return
 	}
-	n.env = l.env
-	maps.Copy(n.files, l.files)
+	n.env = l.Env
+	maps.Copy(n.files, l.Files)
 	n.Wake()
 	n.b.seen.Started(n.id)
 	n.Computer.MountDisks()
 	n.note(world.StartNote, "starts")
-	if l.format == nil || n.isFormatted() {
-		n.run(l.start, n.exited)
+	if l.Format == nil || n.isFormatted() {
+		n.run(l.Start, n.exited)
 		return
 	}
-	n.run(l.format, func(status supervisor.Status) {
+	n.run(l.Format, func(status supervisor.Status) {
 		if status.OK() && !n.stopping {
-			n.run(l.start, n.exited)
+			n.run(l.Start, n.exited)
 		} else {
 			n.exited(status)
 		}
@@ -173,7 +174,7 @@ func (n *node) printed(line string) {
 	if n.life == nil {
 		return
 	}
-	n.h.Logf(levelOf(line), "%s", line)
+	n.h.Logf(nodelog.LevelOf(line), "%s", line)
 	if !n.ready && n.role.ready != nil && n.role.ready.MatchString(line) {
 		n.setReady()
 	}
@@ -218,7 +219,7 @@ func (n *node) Lost() {
 
 // NewPod implements world.BrokerProcess.
 func (n *node) NewPod() {
-	v := valuesOf(n.b.w.Plan, n.id)
+	v := ValuesOf(n.b.w.Plan, n.id)
 	if root := n.upgrade.role(v).root(); root != n.software.role(v).root() {
 		n.Computer.Install(root, n.files, nil)
 	}

@@ -101,7 +101,7 @@ func (b *brokers) serviceError(m *linux.Machine, what string) error {
 	if r := xslices.Find(b.programs.Refusals(), func(r *supervisor.Refusal) bool { return r.Machine == m.Name() }); r != nil {
 		what += ". The simulation has refused it " + r.What
 	}
-	return fmt.Errorf("a service of the engine does not work: %s. %w", what, cmp.Or(m.Lack(), errors.New(b.logs[m.Name()].excerpt())))
+	return fmt.Errorf("a service of the engine does not work: %s. %w", what, cmp.Or(m.Lack(), errors.New(b.logs[m.Name()].Excerpt())))
 }
 
 // checkServices handles a service that has ended by itself. Without volumes it may have lost data, for which no broker is to blame.

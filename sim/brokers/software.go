@@ -18,12 +18,12 @@ import (
 
 // software is a description that is ready to run.
 type software struct {
-	*description
+	*Description
 	archive string  // the path of the archive of a JVM's classes; "" without one
 	written *[]byte // if not nil, the run makes that archive
 }
 
-func (s *software) role(v Values) *role {
+func (s *software) role(v Values) *Role {
 	if v.ZooKeeper && !v.Broker {
 		return s.ZooKeeper
 	}
@@ -31,7 +31,7 @@ func (s *software) role(v Values) *role {
 }
 
 func (s *software) values(p *plan.Plan, id int32) Values {
-	v := valuesOf(p, id)
+	v := ValuesOf(p, id)
 	if s.data != "" {
 		v.Data, v.Volumes[0] = s.data, s.data
 	}
@@ -56,7 +56,7 @@ func (s *software) environment() []string {
 }
 
 // command returns a command of a role, with further variables.
-func (s *software) command(r *role, host string, args, env []string) supervisor.Command {
+func (s *software) command(r *Role, host string, args, env []string) supervisor.Command {
 	switch {
 	case r.image != nil:
 		return supervisor.Command{Args: args, Env: linux.Variables(slices.Concat([]string{"HOSTNAME=" + host}, r.image.Env, env), true), Dir: r.image.Dir}
@@ -84,8 +84,8 @@ func (s *software) Attach(w *world.Cluster) (world.Brokers, error) {
 	return attach(w, s, s, branching{})
 }
 
-func prepare(d *description, progress io.Writer) (s *software, err error) {
-	s = &software{description: d}
+func prepare(d *Description, progress io.Writer) (s *software, err error) {
+	s = &software{Description: d}
 	if d.java == nil || d.java.jdk.Major < archivesSince {
 		return s, nil
 	}
@@ -132,7 +132,7 @@ faults
 `
 
 // releaseName returns the name of the engine for the same release from Maven.
-func (d *description) releaseName() string {
+func (d *Description) releaseName() string {
 	if d.isEnsemble() {
 		return plan.EnsemblePrefix + d.version.String()
 	}
@@ -140,14 +140,14 @@ func (d *description) releaseName() string {
 }
 
 // archiveKind tells apart the archives that are made from the same jars.
-func (d *description) archiveKind() string {
+func (d *Description) archiveKind() string {
 	if d.isEnsemble() {
 		return "ensemble"
 	}
 	return string(d.Metadata)
 }
 
-func makeArchive(d *description) (archive []byte, err error) {
+func makeArchive(d *Description) (archive []byte, err error) {
 	text := warmUp
 	if d.isEnsemble() {
 		text = ensembleWarmUp
@@ -157,7 +157,7 @@ func makeArchive(d *description) (archive []byte, err error) {
 		return nil, err
 	}
 	p.SetEngine(&plan.Engine{Name: d.releaseName(), Release: [2]int(d.version[:2]), Metadata: d.Metadata, KafkaLogs: true, ZooKeepers: 1,
-		Driver: &software{description: d, written: &archive}})
+		Driver: &software{Description: d, written: &archive}})
 	p.FitEngine()
 	stage := run.Open(p, run.RunOptions{})
 	defer stage.Abandon()

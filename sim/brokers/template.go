@@ -14,7 +14,8 @@ import (
 // mostExpanded limits the bytes and the steps of a template together.
 const mostExpanded = 4 * textfile.MiB
 
-var errEndless = fmt.Errorf("the template repeats too often, or gives more than %d MiB; use range with a list, such as .Nodes", mostExpanded/textfile.MiB)
+// ErrEndless is the error of a template that exceeds the limit.
+var ErrEndless = fmt.Errorf("the template repeats too often, or gives more than %d MiB; use range with a list, such as .Nodes", mostExpanded/textfile.MiB)
 
 // expandTemplate returns a command, a variable or a file of a description with its values.
 func expandTemplate(name, text string, v Values) (string, error) {
@@ -27,7 +28,7 @@ func expandTemplate(name, text string, v Values) (string, error) {
 	}
 	var out boundedText
 	err = t.Execute(&out, v)
-	if errors.Is(err, errEndless) {
+	if errors.Is(err, ErrEndless) {
 		err = fmt.Errorf("%s: %w", name, err)
 	}
 	return string(out.text), err
@@ -61,7 +62,7 @@ type boundedText struct {
 func (b *boundedText) Write(p []byte) (int, error) {
 	b.text, b.writes = append(b.text, p...), b.writes+1
 	if len(b.text)+b.writes > mostExpanded {
-		return 0, errEndless
+		return 0, ErrEndless
 	}
 	return len(p), nil
 }

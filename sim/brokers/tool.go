@@ -8,6 +8,7 @@ import (
 	"syscall"
 
 	"trial/internal/data/xslices"
+	"trial/sim/brokers/nodelog"
 	"trial/sim/cluster/scenario"
 	"trial/sim/cluster/world"
 	"trial/sim/linux/supervisor"
@@ -21,19 +22,19 @@ func (b *brokers) StartTool(id int32, args []string, printed func(line string), 
 		return func() {}
 	}
 	n.Wake()
-	var log output
+	var log nodelog.Output
 	during, ended := n.life, false
 	p, err := n.Computer.Start(supervisor.Command{
 		Args: []string{"/bin/sh", "-c", "exec " + n.values.Java + " " + strings.Join(xslices.Map(args, scenario.ShellWord), " ")},
 		Env:  n.software.environment(), Dir: n.software.dir,
 		Output: func(_ int, line string) {
-			log.add(b.w.Now(), world.Printed, line)
+			log.Add(b.w.Now(), world.Printed, line)
 			printed(line)
 		},
 		Exited: func(supervisor.Status) {
 			if !ended {
 				ended = true
-				exited(log.cause())
+				exited(log.Cause())
 			}
 		},
 	})

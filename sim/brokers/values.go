@@ -71,8 +71,8 @@ func (p Peer) DirectoryID() string {
 // Since reports whether the node runs this release of Apache Kafka or a later one.
 func (v Values) Since(major, minor int) bool { return v.version.AtLeast(major, minor) }
 
-// valuesOf returns the values that depend neither on the engine nor on the time.
-func valuesOf(p *plan.Plan, id int32) Values {
+// ValuesOf returns the values that depend neither on the engine nor on the time.
+func ValuesOf(p *plan.Plan, id int32) Values {
 	peer := func(id int32) Peer { return Peer{id, plan.NodeName(id)} }
 	node := p.Node(id)
 	clientPort, controllerPort := plan.Ports(p.Engine)

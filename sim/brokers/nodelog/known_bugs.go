@@ -1,4 +1,4 @@
-package brokers
+package nodelog
 
 import (
 	"fmt"
@@ -29,15 +29,15 @@ var knownZooKeeperBugs = []knownBug{
 	{"it cannot read a log without a header", signs(`Unable to load database on disk`, `^java.io.EOFException|has invalid magic number 0`)},
 }
 
-// suspects returns a sentence for each known bug whose signs are in the output of a node.
-func (o *output) suspects(node string) []string {
+// Suspects returns a sentence for each known bug whose signs are in the output of a node.
+func (o *Output) Suspects(node string) []string {
 	return append(o.suspectsOf(node, "Kafka", knownBugs), o.suspectsOf(node, "ZooKeeper", knownZooKeeperBugs)...)
 }
 
-func (o *output) suspectsOf(node, system string, bugs []knownBug) (notes []string) {
+func (o *Output) suspectsOf(node, system string, bugs []knownBug) (notes []string) {
 	for _, bug := range bugs {
 		next := 0
-		for _, l := range o.lines {
+		for _, l := range o.Lines {
 			if l.Kind == world.StartNote {
 				next = 0
 			} else if bug.signs[next].MatchString(l.Text) {

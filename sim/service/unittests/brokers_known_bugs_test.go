@@ -1,8 +1,9 @@
-package brokers
+package unittests_test
 
 import (
 	"testing"
 
+	"trial/sim/brokers/nodelog"
 	"trial/sim/cluster/world"
 )
 
@@ -20,11 +21,11 @@ func TestAKnownBugNeedsItsSignsInOrderAndInOneIncarnation(t *testing.T) {
 		{[]string{"ERROR Unable to load database on disk (QuorumPeer)", "java.io.EOFException"}, 1},
 		{[]string{leads, "* n2 starts", registered}, 0},
 	} {
-		var o output
+		var o nodelog.Output
 		for _, l := range c.lines {
-			o.add(0, map[string]world.LineKind{"* n2 starts": world.StartNote}[l], l)
+			o.Add(0, map[string]world.LineKind{"* n2 starts": world.StartNote}[l], l)
 		}
-		if got := o.suspects("n2"); len(got) != c.want {
+		if got := o.Suspects("n2"); len(got) != c.want {
 			t.Errorf("%q: %q, want %d notes", c.lines, got, c.want)
 		}
 	}

@@ -1,8 +1,9 @@
-package brokers
+package unittests_test
 
 import (
 	"testing"
 
+	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
 )
 
@@ -34,9 +35,9 @@ func TestPlansShareACopyOnlyIfTheyBeginAlike(t *testing.T) {
 		{"9s", "after 4s, after 3 acks of t-0: kill n1 for 1s", true},
 		{"9s", "after 3s, after 3 acks of t-0: kill n1 for 1s", false},
 	} {
-		var s Series
-		first, _ := s.snapshotFor(planWith(t, "9s", "4s pause n1 for 1s\n6s kill n1 for 1s"))
-		second, _ := s.snapshotFor(planWith(t, c.length, c.faults))
+		var s brokers.Series
+		first, _ := s.SnapshotFor(planWith(t, "9s", "4s pause n1 for 1s\n6s kill n1 for 1s"))
+		second, _ := s.SnapshotFor(planWith(t, c.length, c.faults))
 		if (first == second) != c.shares {
 			t.Errorf("want %+v", c)
 		}

@@ -1,4 +1,4 @@
-package brokers
+package unittests_test
 
 import (
 	"errors"
@@ -7,7 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"trial/sim/brokers"
 	"trial/sim/cluster/plan"
+	"trial/sim/linux"
 )
 
 func TestWrongDescriptionsSayWhatIsRight(t *testing.T) {
@@ -38,33 +40,33 @@ func TestWrongDescriptionsSayWhatIsRight(t *testing.T) {
 		"node: {start: 'x {{.Port'}":        "unclosed action",
 		"node: {start: x, files: {a/b: y}}": "a name has only letters",
 	} {
-		if _, err := parseDescription(text, "/"); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := brokers.ParseDescription(text, "/"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)
 		}
 	}
 }
 
 func TestDescriptionsAreRenderedForEachNode(t *testing.T) {
-	d, err := parseDescription("node: {start: 'x {{.Host}}:{{.Port}} {{.Data}}', files: {peers: '{{range .Nodes}}{{.ID}} {{end}}'}}", "/")
+	d, err := brokers.ParseDescription("node: {start: 'x {{.Host}}:{{.Port}} {{.Data}}', files: {peers: '{{range .Nodes}}{{.ID}} {{end}}'}}", "/")
 	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := d.Node.render(valuesOf(&plan.Plan{Brokers: 3}, 2))
-	if err != nil || !slices.Equal(l.start, []string{"/bin/sh", "-c", "exec x n2:9092 /var/lib/trial/0"}) || string(l.files["/run/trial/peers"]) != "1 2 3 " {
+	l, err := d.Node.Render(brokers.ValuesOf(&plan.Plan{Brokers: 3}, 2))
+	if err != nil || !slices.Equal(l.Start, []string{"/bin/sh", "-c", "exec x n2:9092 /var/lib/trial/0"}) || string(l.Files["/run/trial/peers"]) != "1 2 3 " {
 		t.Errorf("%q, %v", l, err)
 	}
 }
 
 func TestNamesOfEngines(t *testing.T) {
 	for name, want := range map[string]bool{"kafka:4.4.0": true, "kafka:3.8.0,zookeeper=3,upgrade=kafka:3.9.0": true, "kafka:3.9.0,upgrade=x.yaml": false, "/opt/kafka": false} {
-		if IsRelease(name) != want {
+		if brokers.IsRelease(name) != want {
 			t.Errorf("IsRelease(%q) is not %v", name, want)
 		}
 	}
-	if err := available(); err != nil {
+	if err := linux.VirtualTime(); err != nil {
 		t.Skip(err)
 	}
-	const kfake, serve = "../../examples/engines/kfake.yaml", "../../examples/engines/serve.yaml"
+	const kfake, serve = "../../../examples/engines/kfake.yaml", "../../../examples/engines/serve.yaml"
 	for name, want := range map[string]string{
 		"kafak":                     "write kafka:VERSION",
 		"kafka:0.11.0":              "too old",
@@ -74,7 +76,7 @@ func TestNamesOfEngines(t *testing.T) {
 		kfake + ",zookeeper=3":      "does not use ZooKeeper",
 		kfake + ",upgrade=" + serve: "one cannot replace the other",
 	} {
-		if _, err := Load(name, io.Discard); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := brokers.Load(name, io.Discard); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", name, err, want)
 		}
 	}
@@ -82,8 +84,8 @@ func TestNamesOfEngines(t *testing.T) {
 
 func TestAnEndlessTemplateIsRefused(t *testing.T) {
 	for _, body := range []string{"", "some text"} {
-		_, err := parseDescription("node: {start: 'x {{range 2000000000}}"+body+"{{end}}'}", "/")
-		if !errors.Is(err, errEndless) {
+		_, err := brokers.ParseDescription("node: {start: 'x {{range 2000000000}}"+body+"{{end}}'}", "/")
+		if !errors.Is(err, brokers.ErrEndless) {
 			t.Errorf("%q: %v", body, err)
 		}
 	}
