@@ -1,5 +1,7 @@
 package client
 
+import "trial/client/internal/sequence"
+
 // enqueue adds a message to a batch of its partition. It returns false if the topic or the
 // partition is not in the metadata yet.
 func (p *Producer) enqueue(t *sendTopic, m *Message) bool {
@@ -66,7 +68,7 @@ func (p *Producer) queue(t *sendTopic, meta *topicMeta, partition int32) *sendQu
 		t.queues = append(t.queues, nil)
 	}
 	if t.queues[partition] == nil {
-		q := &sendQueue{topic: t, partition: partition, id: meta.id, seq: newSequence()}
+		q := &sendQueue{topic: t, partition: partition, id: meta.id, seq: sequence.New()}
 		t.queues[partition] = q
 		p.queues = append(p.queues, q)
 	}
@@ -80,17 +82,17 @@ func (p *Producer) newBatch(t *sendTopic, m *Message, limit int) *batch {
 	if n := len(p.free); n > 0 {
 		b = p.free[n-1]
 		p.free = p.free[:n-1]
-		dst := b.b.Bytes()[:0]
+		dst := b.Records.Bytes()[:0]
 		if b.msgs == nil {
 			b.msgs = b.completed
 		}
-		*b = batch{b: b.b, msgs: b.msgs[:0]}
-		b.b.Reset(dst)
+		*b = batch{Records: b.Records, msgs: b.msgs[:0]}
+		b.Records.Reset(dst)
 	} else {
 		b = &batch{msgs: make([]*Message, 0, 8)}
-		b.b.Reset(make([]byte, 0, min(limit, 1024))) // enough for most batches of a simulated run
+		b.Records.Reset(make([]byte, 0, min(limit, 1024))) // enough for most batches of a simulated run
 	}
-	b.created, b.pid = p.h.Now(), -1
+	b.created, b.ProducerID = p.h.Now(), -1
 	b.limit, b.saved, b.ratio = max(limit, m.sizeBound()), t.saved, ratioOne
 	return b
 }

@@ -28,16 +28,16 @@ const (
 // (MemoryRecordsBuilder.estimatedBytesWritten).
 func (p *Producer) estimate(b *batch) int {
 	if p.cfg.Compression == record.None {
-		return b.b.Len()
+		return b.Records.Len()
 	}
-	plain := int64(b.b.Len() - record.HeaderBytes)
+	plain := int64(b.Records.Len() - record.HeaderBytes)
 	return record.HeaderBytes + int(plain*(ratioOne-b.saved)*ratioMargin/100/ratioOne)
 }
 
 // fits reports whether m still fits into b. The new message counts with its uncompressed size
 // (MemoryRecordsBuilder.hasRoomFor).
 func (p *Producer) fits(b *batch, m *Message) bool {
-	return p.estimate(b)+b.b.AddSize(m.TimestampMs, m.Key, m.Value, m.Headers...) <= b.limit
+	return p.estimate(b)+b.Records.AddSize(m.TimestampMs, m.Key, m.Value, m.Headers...) <= b.limit
 }
 
 // seal compresses a batch before its first attempt. After that the batch accepts no more messages.
@@ -48,9 +48,9 @@ func (p *Producer) seal(t *sendTopic, b *batch) {
 	}
 	b.closed, b.sealed = true, true
 	p.h.Probe("client.compressed")
-	plain := int64(b.b.Len() - record.HeaderBytes)
-	b.b.Compress(p.cfg.Compression, p.cfg.CompressionLevel)
-	b.ratio = int64(b.b.Len()-record.HeaderBytes) * ratioOne / plain
+	plain := int64(b.Records.Len() - record.HeaderBytes)
+	b.Records.Compress(p.cfg.Compression, p.cfg.CompressionLevel)
+	b.ratio = int64(b.Records.Len()-record.HeaderBytes) * ratioOne / plain
 	t.learn(b.ratio)
 }
 

@@ -13,6 +13,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/internal/kafka/record"
+	"trial/sim/testkit/sweep"
 )
 
 var codecs = []client.Codec{record.None, record.Gzip, record.Snappy, record.LZ4, record.Zstd}
@@ -20,6 +21,7 @@ var codecs = []client.Codec{record.None, record.Gzip, record.Snappy, record.LZ4,
 // With every codec, a careful idempotent producer keeps its guarantees under faults, and every
 // batch has the codec in its header.
 func TestCompressedBatchesAreSentOnceAndInOrder(t *testing.T) {
+	sweep.Checks(t, 30)
 	rapid.Check(t, func(rt *rapid.T) {
 		c := rapid.SampledFrom(codecs).Draw(rt, "codec")
 		w := newWorld(rt, rapid.Uint64().Draw(rt, "seed"), 3)

@@ -12,6 +12,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/kafka/record"
+	"trial/sim/testkit/sweep"
 )
 
 // fill appends n records to a partition in batches, as its leader would.
@@ -97,6 +98,7 @@ func (r *consumeRun) at(partition int32) int64 {
 }
 
 func TestConsumerReadsEverythingOnceAndInOrder(t *testing.T) {
+	sweep.Checks(t, 30)
 	rapid.Check(t, func(rt *rapid.T) {
 		w := newWorld(rt, rapid.Uint64().Draw(rt, "seed"), 3)
 		top := w.cluster.create("t", 3)

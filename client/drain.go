@@ -19,14 +19,14 @@ func (p *Producer) sendable(q *sendQueue) bool {
 func (p *Producer) muted(q *sendQueue) bool { return p.cfg.MaxInFlight == 1 && len(q.sent) > 0 }
 
 func (p *Producer) backsOff(q *sendQueue, b *batch) bool {
-	return b.attempts > 0 && p.h.Now().Before(b.retryAt) && !p.leaderMoved(q, b)
+	return b.Attempts > 0 && p.h.Now().Before(b.retryAt) && !p.leaderMoved(q, b)
 }
 
 // leaderMoved reports whether the metadata has a newer leader than the one that rejected the batch.
 // Then the batch does not wait for its back-off (KIP-951).
 func (p *Producer) leaderMoved(q *sendQueue, b *batch) bool {
 	_, epoch, ok := p.leaderOf(q)
-	return ok && epoch > b.epochAt
+	return ok && epoch > b.EpochAt
 }
 
 // head returns the batch of q to send now, nil if there is none. If stop is true, the request gets

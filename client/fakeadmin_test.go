@@ -58,7 +58,7 @@ func (b *broker) admin(req kmsg.Request, f fault) kmsg.Response {
 		resp := kmsg.NewPtrIncrementalAlterConfigsResponse()
 		rr := kmsg.NewIncrementalAlterConfigsResponseResource()
 		rr.ResourceType, rr.ResourceName = req.Resources[0].ResourceType, req.Resources[0].ResourceName
-		if b.c.topic(rr.ResourceName, [16]byte{}) == nil {
+		if rr.ResourceType == kmsg.ConfigResourceTypeTopic && b.c.topic(rr.ResourceName, [16]byte{}) == nil {
 			rr.ErrorCode = 3
 		}
 		resp.Resources = append(resp.Resources, rr)

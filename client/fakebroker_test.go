@@ -34,6 +34,8 @@ type cluster struct {
 	aborted  []kmsg.FetchResponseTopicPartitionAbortedTransaction
 	txns     fakeTxns
 	group    fakeGroup
+	// produceError, if not 0, is the response to every batch.
+	produceError int16
 }
 
 type fault int
@@ -388,6 +390,8 @@ func (b *broker) produce(req *kmsg.ProduceRequest, f fault) kmsg.Response {
 				if p != nil && b.c.w.rng.Chance(1, 2) {
 					op.CurrentLeader.LeaderID, op.CurrentLeader.LeaderEpoch = p.leader, p.epoch
 				}
+			case b.c.produceError != 0:
+				op.ErrorCode = b.c.produceError
 			case f == failBefore:
 				op.ErrorCode = []int16{19, 2}[b.c.w.rng.Pick(2)]
 			case b.c.maxBatch > 0 && len(rp.Records) > b.c.maxBatch:

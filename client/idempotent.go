@@ -1,6 +1,9 @@
 package client
 
-import "trial/checks/history"
+import (
+	"trial/checks/history"
+	"trial/client/internal/sequence"
+)
 
 // An idempotent producer assigns sequence numbers as Java's client does, with its weaknesses:
 //
@@ -11,17 +14,21 @@ import "trial/checks/history"
 //
 // ProducerConfig.Careful and FirstBatchAlone avoid them.
 
+// rememberedBatches is the number of recent batches that a broker stores for each producer in a
+// partition (ProducerStateEntry.NUM_BATCHES_TO_RETAIN).
+const rememberedBatches = 5
+
 // oldest returns the batch in flight with the lowest sequence number, nil if none is in flight. A
 // batch is in flight from its first attempt to its result, including the time before a retry.
 func (q *sendQueue) oldest() *batch {
 	var oldest *batch
 	for _, b := range q.sent {
-		if b.sequenced && !b.done && (oldest == nil || b.before(oldest)) {
+		if b.Sequenced && !b.done && (oldest == nil || b.before(oldest)) {
 			oldest = b
 		}
 	}
 	for _, b := range q.waiting {
-		if !b.sequenced {
+		if !b.Sequenced {
 			break
 		}
 		if oldest == nil || b.before(oldest) {
@@ -47,7 +54,7 @@ func (p *Producer) resolveSequences() {
 
 func (p *Producer) resolveSequencesLikeJava() {
 	for _, q := range p.queues {
-		if q.seq.unresolved < 0 || q.oldest() != nil || !q.seq.resolve() {
+		if q.seq.Unresolved < 0 || q.oldest() != nil || !q.seq.Resolve() {
 			continue
 		}
 		if p.txn != nil {
@@ -65,15 +72,15 @@ func (p *Producer) resolveSequencesLikeJava() {
 		return // the new numbers need the new producer id
 	}
 	for _, q := range p.queues {
-		if q.seq.renumber {
-			q.seq.restart(p.pid, p.epoch, q.inFlight())
+		if q.seq.Renumber {
+			q.restart(p.pid, p.epoch, q.inFlight())
 		}
 	}
 }
 
 // requestEpochBump requests a new producer epoch, in which all batches of the partition in flight get new
 // sequence numbers (requestIdempotentEpochBumpForPartition).
-func (p *Producer) requestEpochBump(q *sendQueue) { p.bump, q.seq.renumber = true, true }
+func (p *Producer) requestEpochBump(q *sendQueue) { p.bump, q.seq.Renumber = true, true }
 
 // inFlight lists the batches in flight by sequence number.
 func (q *sendQueue) inFlight() (list []*batch) {
@@ -87,16 +94,25 @@ func (q *sendQueue) inFlight() (list []*batch) {
 		list[at] = b
 	}
 	for _, b := range q.sent {
-		if b.sequenced && !b.done {
+		if b.Sequenced && !b.done {
 			insert(b)
 		}
 	}
 	for _, b := range q.waiting {
-		if b.sequenced {
+		if b.Sequenced {
 			insert(b)
 		}
 	}
 	return list
+}
+
+// restart starts a producer epoch in the partition. The given batches, which are all batches in
+// flight, get new numbers from 0 on.
+func (q *sendQueue) restart(pid int64, epoch int16, batches []*batch) {
+	q.seq.Restart(pid, epoch)
+	for _, b := range batches {
+		q.seq.Reassign(&b.Batch)
+	}
 }
 
 // bumpEpoch starts the next producer epoch locally, as KIP-360 does without a transactional id.
@@ -114,25 +130,25 @@ func (p *Producer) bumpEpoch() {
 // (RecordAccumulator.shouldStopDrainBatchesForPartition).
 func (p *Producer) maySend(q *sendQueue, b *batch) bool {
 	s, oldest := &q.seq, q.oldest()
-	if b.sequenced {
-		return b.seq == oldest.seq // retries are sent one by one, in order
+	if b.Sequenced {
+		return b.Seq == oldest.Seq // retries are sent one by one, in order
 	}
-	stale := s.pid != p.pid || s.epoch != p.epoch
-	if oldest != nil && stale || s.unresolved >= 0 {
+	stale := s.ProducerID != p.pid || s.Epoch != p.epoch
+	if oldest != nil && stale || s.Unresolved >= 0 {
 		return false
 	}
 	if stale {
 		p.startSequence(s)
 	}
-	return !p.cfg.FirstBatchAlone || oldest == nil || s.lastAcked >= 0
+	return !p.cfg.FirstBatchAlone || oldest == nil || s.LastAcked >= 0
 }
 
 // startSequence starts the current producer epoch in a partition that has no batch in flight.
-func (p *Producer) startSequence(s *sequence) {
-	fresh := s.pid < 0
-	s.restart(p.pid, p.epoch, nil)
+func (p *Producer) startSequence(s *sequence.State) {
+	fresh := s.ProducerID < 0
+	s.Restart(p.pid, p.epoch)
 	if fresh {
-		s.first, s.next = p.cfg.FirstSequence, p.cfg.FirstSequence
+		s.First, s.Next = p.cfg.FirstSequence, p.cfg.FirstSequence
 	}
 }
 
@@ -140,30 +156,30 @@ func (p *Producer) startSequence(s *sequence) {
 // is necessary (TransactionManager.canRetry).
 func (p *Producer) mayRetry(q *sendQueue, b *batch, a produceResult) bool {
 	s := &q.seq
-	if !b.sequenced {
+	if !b.Sequenced {
 		return retriable(a.code)
 	}
 	if p.cfg.Careful {
-		return retriable(a.code) || s.retryCarefully(b, a.code, a.logStart)
+		return retriable(a.code) || s.RetryCarefully(&b.Batch, a.code, a.logStart)
 	}
 	switch a.code {
 	case codeUnknownProducerID:
 		switch {
-		case a.logStart < 0 || b.reset:
+		case a.logStart < 0 || b.Reset:
 			return true
 		case p.txn == nil:
 			p.requestEpochBump(q)
 			return true
-		case s.lastOffset < a.logStart: // the log start has passed all batches of the producer, and its state is gone
-			s.renumber = true
+		case s.LastOffset < a.logStart: // the log start has passed all batches of the producer, and its state is gone
+			s.Renumber = true
 			return true
 		}
 	case codeOutOfOrderSequence:
-		if s.unresolved < 0 && (b.reset || !s.isNext(b.seq)) {
+		if s.Unresolved < 0 && (b.Reset || !s.IsNext(b.Seq)) {
 			return true // an earlier batch has not been appended yet
 		}
 		if p.txn == nil {
-			if s.unresolved < 0 || s.unresolved == b.seq {
+			if s.Unresolved < 0 || s.Unresolved == b.Seq {
 				p.requestEpochBump(q) // a real gap in the sequence numbers
 			}
 			return true
@@ -179,8 +195,8 @@ func (p *Producer) failed(q *sendQueue, b *batch, code int16, adjust bool) {
 	case code == codeOutOfOrderSequence && p.txn == nil:
 		p.requestEpochBump(q)
 	case code == codeUnknownProducerID:
-		q.seq = newSequence()
-	case !adjust || q.seq.pid < 0:
+		q.seq = sequence.New()
+	case !adjust || q.seq.ProducerID < 0:
 	case p.txn == nil:
 		p.requestEpochBump(q)
 	default:
@@ -191,12 +207,12 @@ func (p *Producer) failed(q *sendQueue, b *batch, code int16, adjust bool) {
 // closeGap moves the sequence numbers of later batches down into the gap of a failed batch
 // (adjustSequencesDueToFailedBatch).
 func (q *sendQueue) closeGap(b *batch) {
-	n := int32(b.b.Count())
-	q.seq.next -= n
+	n := int32(b.Records.Count())
+	q.seq.Next -= n
 	for _, o := range q.inFlight() {
-		if o != b && !seqBefore(o.seq, b.seq) {
-			o.setSequence(o.pid, o.epoch, o.seq-n)
-			o.reset = true
+		if o != b && !sequence.Before(o.Seq, b.Seq) {
+			o.SetSequence(o.ProducerID, o.Epoch, o.Seq-n)
+			o.Reset = true
 		}
 	}
 }
@@ -204,7 +220,7 @@ func (q *sendQueue) closeGap(b *batch) {
 // outcomeOf returns the outcome of the messages in a failed batch: Fail if no attempt can have had
 // an effect, otherwise Info.
 func outcomeOf(b *batch) history.Outcome {
-	if b.unknown {
+	if b.Unknown {
 		return history.Info
 	}
 	return history.Fail

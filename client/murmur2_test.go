@@ -1,6 +1,10 @@
-package client
+package client_test
 
-import "testing"
+import (
+	"testing"
+
+	"trial/client"
+)
 
 func TestMurmur2EqualsJava(t *testing.T) {
 	for _, c := range []struct {
@@ -14,7 +18,7 @@ func TestMurmur2EqualsJava(t *testing.T) {
 		{"lkjh234lh9fiuh90y23oiuhsafujhadof229phr9h19h89h8", -58897971},
 		{"abc", 479470107},
 	} {
-		if got := Murmur2([]byte(c.key)); got != c.want {
+		if got := client.Murmur2([]byte(c.key)); got != c.want {
 			t.Errorf("%q: %d, want %d", c.key, got, c.want)
 		}
 	}

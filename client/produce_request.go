@@ -95,10 +95,10 @@ func (p *Producer) sendTo(n *node) bool {
 			continue
 		}
 		p.seal(q.topic, b)
-		if size > 0 && size+b.b.Len() > p.cfg.MaxRequestSize {
+		if size > 0 && size+b.Records.Len() > p.cfg.MaxRequestSize {
 			break
 		}
-		size += b.b.Len()
+		size += b.Records.Len()
 		q.take(0)
 		q.sent = append(q.sent, b)
 		call.batches, call.queues = append(call.batches, b), append(call.queues, q)
@@ -140,7 +140,7 @@ func (p *Producer) transmit(n *node, pc *produceCall) {
 		}
 		rt := produceTopic(req, q)
 		rp := kmsg.NewProduceRequestTopicPartition()
-		rp.Partition, rp.Records = q.partition, b.b.Batch()
+		rp.Partition, rp.Records = q.partition, b.Records.Batch()
 		rt.Partitions = append(rt.Partitions, rp)
 	}
 	oneWay := p.cfg.Acks == AcksNone
@@ -172,15 +172,15 @@ func (pc *produceCall) outliveBatches() {
 // prepare prepares b for an attempt.
 func (p *Producer) prepare(q *sendQueue, b *batch) {
 	b.closed = true
-	b.attempt()
-	_, b.epochAt, _ = p.leaderOf(q)
+	b.Attempt()
+	_, b.EpochAt, _ = p.leaderOf(q)
 	b.topicID = q.id
-	if p.cfg.EnableIdempotence && !b.sequenced {
-		b.setSequence(q.seq.pid, q.seq.epoch, q.seq.next)
+	if p.cfg.EnableIdempotence && !b.Sequenced {
+		b.SetSequence(q.seq.ProducerID, q.seq.Epoch, q.seq.Next)
 		if p.txn != nil {
-			b.b.SetTransactional()
+			b.Records.SetTransactional()
 		}
-		q.seq.next = b.nextSeq()
+		q.seq.Next = b.NextSeq()
 		b.ordinal = q.numbered
 		q.numbered++
 	}
@@ -191,13 +191,13 @@ func (p *Producer) observe(pc *produceCall) {
 		return
 	}
 	for _, b := range pc.batches {
-		a := Attempt{Renumbered: b.renumbered, Disputed: b.disputed, Again: b.attempts > 1, Careful: p.cfg.Careful, ProducerEpoch: -1, Sequence: -1, Batch: -1}
-		if b.disputed {
-			a.disputedIn = b.refusedAt
+		a := Attempt{Renumbered: b.Renumbered, Disputed: b.Disputed, Again: b.Attempts > 1, Careful: p.cfg.Careful, ProducerEpoch: -1, Sequence: -1, Batch: -1}
+		if b.Disputed {
+			a.disputedIn = b.RefusedAt
 		}
 		for i, m := range b.msgs {
-			if b.sequenced {
-				a.ProducerEpoch, a.Sequence, a.Batch = b.epoch, record.AddSequence(b.seq, int32(i)), b.seq
+			if b.Sequenced {
+				a.ProducerEpoch, a.Sequence, a.Batch = b.Epoch, record.AddSequence(b.Seq, int32(i)), b.Seq
 			}
 			p.cfg.OnAttempt(m, a)
 		}
@@ -279,17 +279,17 @@ func findResult(resp *kmsg.ProduceResponse, q *sendQueue, id TopicID) produceRes
 
 // onResult completes a batch or queues it for another attempt.
 func (p *Producer) onResult(q *sendQueue, b *batch, a produceResult) {
-	outcome := produceOutcome(a.code, b.attempts == 1)
-	b.answered(a.code, outcome)
+	outcome := produceOutcome(a.code, b.Attempts == 1)
+	b.Answered(a.code, outcome)
 	if p.cfg.Careful && a.code == codeMessageTooLarge {
-		b.unknown = false // no attempt was appended, unless max.message.bytes has been lowered since
+		b.Unknown = false // no attempt was appended, unless max.message.bytes has been lowered since
 	}
 	if staleMetadata(a.code) && !p.c.hint(p.c.topic(q.topic.name), q.partition, a.leader, a.epochOf) {
 		p.c.meta.request()
 	}
 	if outcome == history.OK {
-		if b.sequenced && q.seq.pid >= 0 && !(p.cfg.Careful && (b.pid != q.seq.pid || b.epoch != q.seq.epoch)) {
-			q.seq.acked(b, a.base)
+		if b.Sequenced && q.seq.ProducerID >= 0 && !(p.cfg.Careful && (b.ProducerID != q.seq.ProducerID || b.Epoch != q.seq.Epoch)) {
+			q.seq.Acked(&b.Batch, a.base)
 		}
 		if a.code == codeDuplicateSequence {
 			p.h.Probe("client.produce.duplicate")
@@ -313,11 +313,11 @@ func (p *Producer) onResult(q *sendQueue, b *batch, a produceResult) {
 		return
 	}
 	late := !p.h.Now().Before(b.created.Add(p.cfg.DeliveryTimeout))
-	adjust := b.attempts <= p.cfg.Retries
+	adjust := b.Attempts <= p.cfg.Retries
 	if !late && adjust && p.mayRetry(q, b, a) {
 		p.h.Probe("client.produce.retried")
 		b.retried = true
-		b.retryAt = p.h.Now().Add(backoff(p.cfg.RetryBackoff, p.cfg.RetryBackoffMax, int(b.attempts-1), p.rng))
+		b.retryAt = p.h.Now().Add(backoff(p.cfg.RetryBackoff, p.cfg.RetryBackoffMax, int(b.Attempts-1), p.rng))
 		q.requeue(b)
 		return
 	}

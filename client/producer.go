@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
+	"trial/client/internal/sequence"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/timers"
@@ -222,11 +223,11 @@ func (p *Producer) completeBatch(q *sendQueue, b *batch, outcome history.Outcome
 	p.release(b)
 	r := Result{
 		Outcome: outcome, Offset: -1, TopicID: b.topicID, Partition: q.partition,
-		Err: err, Code: codeOf(err), Attempts: b.attempts, Renumbered: b.renumbered || b.disputed,
+		Err: err, Code: codeOf(err), Attempts: b.Attempts, Renumbered: b.Renumbered || b.Disputed,
 		LeaderEpoch: -1,
 	}
-	if b.attempts > 0 {
-		r.LeaderEpoch = b.epochAt
+	if b.Attempts > 0 {
+		r.LeaderEpoch = b.EpochAt
 	}
 	for i, m := range msgs {
 		if base >= 0 {
@@ -241,14 +242,14 @@ func (p *Producer) completeBatch(q *sendQueue, b *batch, outcome history.Outcome
 func (p *Producer) failBatch(q *sendQueue, b *batch, err error, adjust bool) {
 	outcome := outcomeOf(b)
 	switch {
-	case !b.sequenced || err == ErrAborted:
+	case !b.Sequenced || err == ErrAborted:
 	case p.cfg.Careful:
-		q.seq.onFailed(b, outcome == history.Fail)
+		q.seq.OnFailed(&b.Batch, outcome == history.Fail)
 	default:
 		b.done = true // no longer in flight
 		p.failed(q, b, codeOf(err), adjust)
 		if err == ErrDeliveryTimeout && b.retried {
-			q.seq.expired(b) // only after a retry: in Kafka the gap of a batch that was sent once is not noticed (Sender.failExpiredBatches)
+			q.seq.Expired(&b.Batch) // only after a retry: in Kafka the gap of a batch that was sent once is not noticed (Sender.failExpiredBatches)
 		}
 	}
 	p.completeBatch(q, b, outcome, -1, err)
@@ -284,7 +285,7 @@ func (p *Producer) expire() {
 			for _, b := range slices.Clone(q.sent) {
 				if expired(b) {
 					p.h.Probe("client.produce.expired")
-					b.unknown = true
+					b.Unknown = true
 					p.failBatch(q, b, ErrDeliveryTimeout, false)
 				}
 			}
@@ -321,7 +322,7 @@ func (p *Producer) topicMeta(t *sendTopic) *topicMeta {
 // adoptTopic assigns an empty queue to the new topic with the same name.
 func (p *Producer) adoptTopic(q *sendQueue) {
 	q.id = p.topicMeta(q.topic).id
-	q.seq = newSequence()
+	q.seq = sequence.New()
 }
 
 // initProducerID requests a producer id if there is none (KIP-98).

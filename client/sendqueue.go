@@ -1,6 +1,7 @@
 package client
 
 import (
+	"trial/client/internal/sequence"
 	"trial/clock"
 )
 
@@ -12,7 +13,7 @@ type sendQueue struct {
 	id        TopicID // topic id for which these batches were made
 	waiting   []*batch
 	sent      []*batch
-	seq       sequence
+	seq       sequence.State
 	numbered  int64 // number of batches that got a sequence number
 	leader    cachedLeader
 }
@@ -52,8 +53,8 @@ func (q *sendQueue) openBatch() *batch {
 // otherwise at the front (RecordAccumulator.reenqueue, insertInSequenceOrder).
 func (q *sendQueue) requeue(b *batch) {
 	at := 0
-	if b.sequenced {
-		for at < len(q.waiting) && q.waiting[at].sequenced && seqBefore(q.waiting[at].seq, b.seq) {
+	if b.Sequenced {
+		for at < len(q.waiting) && q.waiting[at].Sequenced && sequence.Before(q.waiting[at].Seq, b.Seq) {
 			at++
 		}
 	}
@@ -71,12 +72,12 @@ func (q *sendQueue) outstanding() (oldest int64, some bool) {
 		}
 	}
 	for _, b := range q.sent {
-		if b.sequenced && !b.done {
+		if b.Sequenced && !b.done {
 			note(b)
 		}
 	}
 	for _, b := range q.waiting {
-		if !b.sequenced {
+		if !b.Sequenced {
 			break
 		}
 		note(b)
@@ -87,7 +88,7 @@ func (q *sendQueue) outstanding() (oldest int64, some bool) {
 // retries lists the batches that wait for a retry.
 func (q *sendQueue) retries() []*batch {
 	n := 0
-	for n < len(q.waiting) && q.waiting[n].sequenced {
+	for n < len(q.waiting) && q.waiting[n].Sequenced {
 		n++
 	}
 	return q.waiting[:n]
@@ -96,7 +97,7 @@ func (q *sendQueue) retries() []*batch {
 // isFirstInFlight reports whether no batch in flight precedes b in sequence order.
 func (q *sendQueue) isFirstInFlight(b *batch) bool {
 	for _, w := range q.sent {
-		if !w.done && seqBefore(w.seq, b.seq) {
+		if !w.done && sequence.Before(w.Seq, b.Seq) {
 			return false
 		}
 	}

@@ -10,19 +10,18 @@ func (p *Producer) splitBatch(q *sendQueue, b *batch) {
 	t.saved = ratioOne - max(ratioOne, b.ratio)
 	limit := p.cfg.BatchSize
 	if b.split {
-		limit = max(b.largest, b.b.Len()/2)
+		limit = max(b.largest, b.Records.Len()/2)
 	}
 	parts := p.divide(t, b, limit)
-	seq := b.seq
+	seq := b.Seq
 	for _, part := range parts {
 		part.closed, part.split, part.created = true, true, b.created
-		part.unknown, part.refused, part.renumbered, part.disputed = b.unknown, b.refused, b.renumbered, b.disputed
-		part.newestAt, part.refusedAt, part.deposed, part.splitLate = b.newestAt, b.refusedAt, b.deposed, b.unknown
-		if b.sequenced {
-			part.setSequence(b.pid, b.epoch, seq)
-			part.ordinal, seq = b.ordinal, part.nextSeq()
+		part.SplitFrom(&b.Batch)
+		if b.Sequenced {
+			part.SetSequence(b.ProducerID, b.Epoch, seq)
+			part.ordinal, seq = b.ordinal, part.NextSeq()
 			if p.txn != nil {
-				part.b.SetTransactional()
+				part.Records.SetTransactional()
 			}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
+	"trial/client/internal/sequence"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/timers"
@@ -123,7 +124,7 @@ func (t *txn) setProducerID(id int64, epoch int16) {
 	}
 	p.pid, p.epoch, t.bump, t.unanswered = id, epoch, false, p.c.unanswered
 	for _, q := range p.queues {
-		q.seq = newSequence()
+		q.seq = sequence.New()
 	}
 }
 
@@ -337,7 +338,7 @@ func (t *txn) drop(all bool) {
 	for i := 0; i < len(p.queues); i++ {
 		q := p.queues[i]
 		for n := 0; n < len(q.waiting) && !p.closed; {
-			if q.waiting[n].sequenced && !all {
+			if q.waiting[n].Sequenced && !all {
 				n++
 				continue
 			}

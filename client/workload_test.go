@@ -13,6 +13,8 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
+	"trial/sim/testkit/sweep"
+	"trial/sim/testkit/tally"
 )
 
 // clientNode is a client node whose program can be killed and started again.
@@ -57,75 +59,8 @@ func allFinished(list []*clientNode) bool {
 	return true
 }
 
-// tally counts events as the checkers see them. Operations must be completed, records unique and
-// sent before they are delivered, and the final read complete.
-type tally struct {
-	ok, fail, info, open int
-	dumped               int
-	kinds                map[history.Kind]int
-	bad                  []string
-	ends                 []string
-	dump                 map[history.RecordID]int
-	outcome              map[history.RecordID]history.Outcome
-}
-
-func count(h *history.History) tally {
-	t := tally{kinds: map[history.Kind]int{}, dump: map[history.RecordID]int{}, outcome: map[history.RecordID]history.Outcome{}}
-	record := map[int64]history.RecordID{}
-	open := map[int64]bool{}
-	for i, e := range h.Events {
-		if e.Seq != int64(i) {
-			t.bad = append(t.bad, "sequence numbers are not dense")
-		}
-		t.kinds[e.Kind]++
-		switch e.Kind {
-		case history.SendInvoked:
-			if _, dup := t.outcome[e.Record]; dup {
-				t.bad = append(t.bad, fmt.Sprintf("record %x sent twice", e.Record))
-			}
-			record[e.Op], open[e.Op], t.outcome[e.Record] = e.Record, true, 0
-		case history.ListInvoked, history.FetchInvoked, history.AdminInvoked:
-			open[e.Op] = true
-		case history.SendAttempt:
-			if !open[e.Op] {
-				t.bad = append(t.bad, "an attempt outside its operation")
-			}
-		case history.SendDone, history.ListDone, history.FetchDone, history.AdminDone:
-			if !open[e.Op] {
-				t.bad = append(t.bad, fmt.Sprintf("operation %d completed without invocation", e.Op))
-			}
-			delete(open, e.Op)
-			if e.Kind == history.SendDone {
-				t.outcome[record[e.Op]] = e.Outcome
-			}
-		case history.Delivered, history.Dumped:
-			if e.Bad != "" {
-				t.bad = append(t.bad, e.Bad)
-			}
-			if e.Kind == history.Dumped {
-				t.dumped++
-				t.dump[e.Record]++
-			}
-		case history.DumpEnd:
-			t.ends = append(t.ends, fmt.Sprintf("%d@%d%s", e.Partition, e.Offset, e.Why))
-		}
-	}
-	t.open = len(open)
-	for _, o := range t.outcome {
-		switch o {
-		case history.OK:
-			t.ok++
-		case history.Fail:
-			t.fail++
-		case history.Info:
-			t.info++
-		}
-	}
-	return t
-}
-
 func TestWorkloadWritesACompleteHistory(t *testing.T) {
-	for seed := uint64(1); seed <= 5; seed++ {
+	for _, seed := range sweep.Seeds(t, 1, 1) {
 		w := newWorld(t, seed, 3)
 		const calm = clock.Instant(15 * clock.Second)
 		w.cluster.fault = func(_ *broker, _ kmsg.Request) fault {
@@ -158,40 +93,40 @@ func TestWorkloadWritesACompleteHistory(t *testing.T) {
 		dump[0].start()
 		w.runUntil(w.Now().Add(clock.Minute), func() bool { return allFinished(dump) })
 
-		got := count(run.History)
-		if len(got.bad) > 0 {
-			t.Fatalf("seed %d: %v", seed, got.bad)
+		got := tally.Count(run.History)
+		if len(got.Bad) > 0 {
+			t.Fatalf("seed %d: %v", seed, got.Bad)
 		}
-		if len(got.ends) != 4 {
-			t.Fatalf("seed %d: dump ended %v", seed, got.ends)
+		if len(got.Ends) != 4 {
+			t.Fatalf("seed %d: dump ended %v", seed, got.Ends)
 		}
-		for i, end := range got.ends {
+		for i, end := range got.Ends {
 			if want := fmt.Sprintf("%d@%d", i%2, w.cluster.topic(workload.TopicName(i/2), [16]byte{}).parts[i%2].end()); end != want {
 				t.Errorf("seed %d: dump ended %s, want %s", seed, end, want)
 			}
 		}
-		if got.ok < 3000 || got.kinds[history.Delivered] < 3000 || got.kinds[history.ListDone] < 50 || got.kinds[history.AdminDone] < 20 {
-			t.Errorf("seed %d: too little happened: %d acknowledged, %v", seed, got.ok, got.kinds)
+		if sweep.Fixed() && (got.OK < 3000 || got.Kinds[history.Delivered] < 3000 || got.Kinds[history.ListDone] < 50 || got.Kinds[history.AdminDone] < 20) {
+			t.Errorf("seed %d: too little happened: %d acknowledged, %v", seed, got.OK, got.Kinds)
 		}
-		if got.kinds[history.ClientCrashed] != 1 || got.kinds[history.ClientStarted] != 11 {
-			t.Errorf("seed %d: %d starts, %d crashes", seed, got.kinds[history.ClientStarted], got.kinds[history.ClientCrashed])
+		if got.Kinds[history.ClientCrashed] != 1 || got.Kinds[history.ClientStarted] != 11 {
+			t.Errorf("seed %d: %d starts, %d crashes", seed, got.Kinds[history.ClientStarted], got.Kinds[history.ClientCrashed])
 		}
 		checkFinalRead(t, run.History, got)
 	}
 }
 
 // checkFinalRead compares the final read with the outcomes of the sends.
-func checkFinalRead(t *testing.T, h *history.History, got tally) {
+func checkFinalRead(t *testing.T, h *history.History, got tally.Tally) {
 	t.Helper()
 	for _, e := range h.Events {
 		if e.Kind != history.SendInvoked || e.Acks == 0 {
 			continue
 		}
-		n := got.dump[e.Record]
+		n := got.Dump[e.Record]
 		switch {
-		case got.outcome[e.Record] == history.OK && n == 0:
+		case got.Outcome[e.Record] == history.OK && n == 0:
 			t.Fatalf("record %x acknowledged and lost", e.Record)
-		case got.outcome[e.Record] == history.Fail && n > 0:
+		case got.Outcome[e.Record] == history.Fail && n > 0:
 			t.Fatalf("record %x refused and there", e.Record)
 		case e.Idempotent && n > 1:
 			t.Fatalf("record %x of an idempotent producer is there %d times", e.Record, n)
@@ -206,9 +141,9 @@ func TestDumperReportsWhyItFailed(t *testing.T) {
 	run := &workload.Run{History: &history.History{}, Bootstrap: w.cluster.bootstrap()}
 	dump := mix(w, run, "dumper partitions=2 give.up.ms=3000")
 	w.runUntil(clock.Instant(clock.Minute), func() bool { return allFinished(dump) })
-	got := count(run.History)
-	if len(got.ends) != 2 || got.dumped != 0 {
-		t.Fatalf("dump ended %v", got.ends)
+	got := tally.Count(run.History)
+	if len(got.Ends) != 2 || got.Dumped != 0 {
+		t.Fatalf("dump ended %v", got.Ends)
 	}
 	for _, e := range run.History.Events {
 		if e.Kind == history.DumpEnd && e.Why == "" {
@@ -223,8 +158,8 @@ func TestForeignPayloadIsReportedAsBad(t *testing.T) {
 	run := &workload.Run{History: &history.History{}, Bootstrap: w.cluster.bootstrap()}
 	mix(w, run, "consumer")
 	w.runUntil(clock.Instant(5*clock.Second), nil)
-	if got := count(run.History); len(got.bad) != 3 {
-		t.Fatalf("%d bad records, want 3", len(got.bad))
+	if got := tally.Count(run.History); len(got.Bad) != 3 {
+		t.Fatalf("%d bad records, want 3", len(got.Bad))
 	}
 }
 
@@ -236,10 +171,10 @@ func TestProducerShutsDownCleanly(t *testing.T) {
 	w.runUntil(clock.Instant(3*clock.Second), nil)
 	s.p.Stop()
 	w.runUntil(clock.Instant(10*clock.Second), nil)
-	got := count(run.History)
+	got := tally.Count(run.History)
 	ended, err := w.Ended(s.node)
-	if !ended || err != nil || got.open != 0 || got.ok < 100 {
-		t.Fatalf("gone %v (%v), %d operations open, %d acknowledged", ended, err, got.open, got.ok)
+	if !ended || err != nil || got.Open != 0 || got.OK < 100 {
+		t.Fatalf("gone %v (%v), %d operations open, %d acknowledged", ended, err, got.Open, got.OK)
 	}
 }
 

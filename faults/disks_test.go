@@ -1,4 +1,4 @@
-package faults
+package faults_test
 
 import (
 	"strings"
@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"trial/clock"
+	"trial/faults"
 )
 
 // diskWorld is a fakeWorld with the interface Disks and two volumes a node.
@@ -22,42 +23,42 @@ func newDiskWorld() *diskWorld {
 }
 
 func (w *diskWorld) NumVolumes(string) int { return 2 }
-func (w *diskWorld) FillDisk(n string, vs Volumes, on bool) {
-	w.note("fill %v %v", Target{Node: n, Volumes: vs}, on)
+func (w *diskWorld) FillDisk(n string, vs faults.Volumes, on bool) {
+	w.note("fill %v %v", faults.Target{Node: n, Volumes: vs}, on)
 }
-func (w *diskWorld) Rot(n string, vs Volumes, sparing bool) (func(), string) {
+func (w *diskWorld) Rot(n string, vs faults.Volumes, sparing bool) (func(), string) {
 	if sparing && w.spared {
 		return nil, "the last copy"
 	}
-	return func() { w.note("rot %v", Target{Node: n, Volumes: vs}) }, ""
+	return func() { w.note("rot %v", faults.Target{Node: n, Volumes: vs}) }, ""
 }
-func (w *diskWorld) Misdirect(n string, vs Volumes, sparing, on bool) {
-	w.note("misdirect %v %v", Target{Node: n, Volumes: vs}, on)
+func (w *diskWorld) Misdirect(n string, vs faults.Volumes, sparing, on bool) {
+	w.note("misdirect %v %v", faults.Target{Node: n, Volumes: vs}, on)
 }
-func (w *diskWorld) BreakDisk(n string, vs Volumes) bool {
+func (w *diskWorld) BreakDisk(n string, vs faults.Volumes) bool {
 	if w.broken[n] {
 		return false
 	}
 	w.broken[n] = true
-	w.note("break %v", Target{Node: n, Volumes: vs})
+	w.note("break %v", faults.Target{Node: n, Volumes: vs})
 	return true
 }
-func (w *diskWorld) NewDisk(n string, vs Volumes) {
+func (w *diskWorld) NewDisk(n string, vs faults.Volumes) {
 	w.broken[n] = false
-	w.note("new %v", Target{Node: n, Volumes: vs})
+	w.note("new %v", faults.Target{Node: n, Volumes: vs})
 }
 func (w *diskWorld) Limps(n string) bool { return w.limps == n }
 
-func injectAll(t *testing.T, w World, b Budget, text string, heal clock.Duration) (skips []string) {
+func injectAll(t *testing.T, w faults.World, b faults.Budget, text string, heal clock.Duration) (skips []string) {
 	t.Helper()
-	s, err := Parse(text)
+	s, err := faults.Parse(text)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again, err := Parse(s.String()); err != nil || !cmp.Equal(s, again) {
+	if again, err := faults.Parse(s.String()); err != nil || !cmp.Equal(s, again) {
 		t.Fatalf("it prints as\n%s\nwhich reads back as\n%s%v", s, again, err)
 	}
-	in := Apply(w, s, b, func(f Fault, _ []string, skipped string, _ bool) {
+	in := faults.Apply(w, s, b, func(f faults.Fault, _ []string, skipped string, _ bool) {
 		if skipped != "" {
 			skips = append(skips, f.String()+": "+skipped)
 		}
@@ -138,19 +139,19 @@ func TestOnlyDiskFaultsNameVolumes(t *testing.T) {
 		"2s slowsync volume 1 of t-0 by 2s":      "for 3s",
 		"2s losedisk volume 0 of leader for 10s": "need, a partition",
 	} {
-		if _, err := ParseFault(line); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := faults.ParseFault(line); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: error %v, want one that says %q", line, err, want)
 		}
 	}
 }
 
 func TestDiskFaultsShrinkToMilderOnes(t *testing.T) {
-	s, err := Parse("2s losedisk volume 1 of n2 for 3s\n4s misdirect n1 for 3s")
+	s, err := faults.Parse("2s losedisk volume 1 of n2 for 3s\n4s misdirect n1 for 3s")
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, _ := Shrink(s, 200, func(c Schedule) bool {
-		if _, err := Parse(c.String()); err != nil {
+	got, _ := faults.Shrink(s, 200, func(c faults.Schedule) bool {
+		if _, err := faults.Parse(c.String()); err != nil {
 			t.Errorf("a candidate that does not parse: %v", err)
 		}
 		return len(c) == 2

@@ -1,4 +1,4 @@
-package faults
+package faults_test
 
 import (
 	cmp2 "cmp"
@@ -12,30 +12,31 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/faults"
 )
 
-var scope = Scope{
+var scope = faults.Scope{
 	Brokers: []string{"n1", "n2", "n3"}, Clients: []string{"c1", "c2"}, Partitions: []string{"t-0", "t-1"},
 	Classes: []string{"heartbeat", "alter-partition"}, From: clock.Instant(clock.Second), Until: clock.Instant(30 * clock.Second),
 }
 
 func TestGeneratedSchedulesRoundTrip(t *testing.T) {
-	seen := map[Action]bool{}
+	seen := map[faults.Action]bool{}
 	for seed := uint64(0); seed < 300; seed++ {
 		s := engine.NewStream(seed, "faults")
 		sc := scope
-		sc.Files, sc.FileDraw = []FileKind{{"log", Operations()}, {"checkpoint", []Operation{ToRename}}}, engine.NewStream(seed, "files")
-		sc.Timers, sc.TimerDraw = []TimerClass{{"election", true, true, nil}, {"sender", false, false, scope.Clients}}, engine.NewStream(seed, "timers")
+		sc.Files, sc.FileDraw = []faults.FileKind{{"log", faults.Operations()}, {"checkpoint", []faults.Operation{faults.ToRename}}}, engine.NewStream(seed, "files")
+		sc.Timers, sc.TimerDraw = []faults.TimerClass{{"election", true, true, nil}, {"sender", false, false, scope.Clients}}, engine.NewStream(seed, "timers")
 		sc.Hard = seed%2 == 0
-		want := append(Draw(s, DrawClimate(s, sc), sc), DrawLate(s, sc, []MessageClass{{"vote", false, true, true}, {"fetch", true, true, false}})...).Sorted()
-		got, err := Parse(want.String())
+		want := append(faults.Draw(s, faults.DrawClimate(s, sc), sc), faults.DrawLate(s, sc, []faults.MessageClass{{"vote", false, true, true}, {"fetch", true, true, false}})...).Sorted()
+		got, err := faults.Parse(want.String())
 		if err != nil {
 			t.Fatalf("seed %d: %v\n%s", seed, err, want)
 		}
 		if !reflect.DeepEqual(want, got) {
 			t.Fatalf("seed %d: a schedule does not read back as it was printed (-want +got):\n%s", seed, cmp.Diff(want, got))
 		}
-		if err := Check(got, sc.Brokers, sc.Clients); err != nil {
+		if err := faults.Check(got, sc.Brokers, sc.Clients); err != nil {
 			t.Fatal(err)
 		}
 		for _, f := range got {
@@ -45,7 +46,7 @@ func TestGeneratedSchedulesRoundTrip(t *testing.T) {
 			}
 		}
 	}
-	for _, a := range Actions() {
+	for _, a := range faults.Actions() {
 		if !seen[a] && a.Drawn() {
 			t.Errorf("no schedule of 300 contains the action %s", a)
 		}
@@ -57,13 +58,13 @@ func TestSomeFaultMixesRepeatFaults(t *testing.T) {
 	flapping, calm := 0, 0
 	for seed := uint64(0); seed < 200; seed++ {
 		s := engine.NewStream(seed, "faults")
-		c := DrawClimate(s, scope)
+		c := faults.DrawClimate(s, scope)
 		same := 0
-		list := Draw(s, c, scope)
+		list := faults.Draw(s, c, scope)
 		for i := 1; i < len(list); i++ {
 			a, b := list[i-1], list[i]
 			a.At, a.For, b.At, b.For = 0, 0, 0, 0
-			if a.String() == b.String() && list[i].At.Sub(list[i-1].At) <= clock.Ms(maxRepeatDelay) {
+			if a.String() == b.String() && list[i].At.Sub(list[i-1].At) <= 2*clock.Second {
 				same++
 			}
 		}
@@ -108,18 +109,18 @@ func TestParseErrorsShowAValidForm(t *testing.T) {
 		"2s pause n1 after rename of log for 3s":          "only kill and power",
 		"2s power after rename of log for 3s":             "target is missing",
 	} {
-		if _, err := ParseFault(line); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := faults.ParseFault(line); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: error %v, want one that says %q", line, err, want)
 		}
 	}
-	if _, err := Parse("# a story\n\n2s kill n1 for 1s\n3s kil n1 for 1s"); err == nil || !strings.Contains(err.Error(), "line 4") {
+	if _, err := faults.Parse("# a story\n\n2s kill n1 for 1s\n3s kil n1 for 1s"); err == nil || !strings.Contains(err.Error(), "line 4") {
 		t.Errorf("error %v does not name line 4", err)
 	}
-	s, err := Parse("1s kill n9 for 1s")
+	s, err := faults.Parse("1s kill n9 for 1s")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := Check(s, scope.Brokers, nil); err == nil || !strings.Contains(err.Error(), "n1, n2, n3") {
+	if err := faults.Check(s, scope.Brokers, nil); err == nil || !strings.Contains(err.Error(), "n1, n2, n3") {
 		t.Errorf("error %v does not name the nodes there are", err)
 	}
 }
@@ -159,7 +160,7 @@ func (w *fakeWorld) note(format string, args ...any) {
 func (w *fakeWorld) Brokers() []string { return scope.Brokers }
 func (w *fakeWorld) Clients() []string { return scope.Clients }
 func (w *fakeWorld) Resolve(role, of string) (string, bool) {
-	return "n2", role == Leader && of == "t-0"
+	return "n2", role == faults.Leader && of == "t-0"
 }
 func (w *fakeWorld) Up(n string) bool           { return !w.down[n] }
 func (w *fakeWorld) Life(n string) uint64       { return 1 }
@@ -172,14 +173,14 @@ func (w *fakeWorld) SetPaused(n string, p bool) { w.froze[n] = p; w.note("pause 
 func (w *fakeWorld) Cut(a, b string, on bool)   { w.note("cut %s>%s %v", a, b, on) }
 func (w *fakeWorld) Clog(a, b string, on bool)  { w.note("clog %s>%s %v", a, b, on) }
 func (w *fakeWorld) ResetConns(a, b string)     { w.note("reset %s>%s", a, b) }
-func (w *fakeWorld) FailNext(n string, vs Volumes, a Action) {
-	w.note("fail %v %s", Target{Node: n, Volumes: vs}, a)
+func (w *fakeWorld) FailNext(n string, vs faults.Volumes, a faults.Action) {
+	w.note("fail %v %s", faults.Target{Node: n, Volumes: vs}, a)
 }
 func (w *fakeWorld) Slow(a, b string, by clock.Duration, on bool) {
 	w.note("slow %s>%s %v %v", a, b, by, on)
 }
-func (w *fakeWorld) SlowDisk(n string, vs Volumes, by clock.Duration, syncOnly, on bool) {
-	w.note("slowdisk %v %v %v %v", Target{Node: n, Volumes: vs}, by, syncOnly, on)
+func (w *fakeWorld) SlowDisk(n string, vs faults.Volumes, by clock.Duration, syncOnly, on bool) {
+	w.note("slowdisk %v %v %v %v", faults.Target{Node: n, Volumes: vs}, by, syncOnly, on)
 }
 func (w *fakeWorld) Flip(a, b string, until clock.Instant) {
 	w.note("flip %s>%s until %v", a, b, until)
@@ -191,12 +192,12 @@ func (w *fakeWorld) Hold(n, class string, until clock.Instant) bool {
 
 type noPower struct{}
 
-func (noPower) Allow(a Action, node string) (bool, string) {
+func (noPower) Allow(a faults.Action, node string) (bool, string) {
 	return !a.Loses(), "the last copy"
 }
 
 func TestFaultsAreInjectedAndEnd(t *testing.T) {
-	s, err := Parse(`
+	s, err := faults.Parse(`
 		1s kill leader of t-0 for 3s
 		2s kill n2 for 1s
 		2s power n1 for 1s
@@ -213,7 +214,7 @@ func TestFaultsAreInjectedAndEnd(t *testing.T) {
 	}
 	w := &fakeWorld{down: map[string]bool{}, froze: map[string]bool{}}
 	var skips []string
-	in := Apply(w, s, noPower{}, func(f Fault, nodes []string, skipped string, ended bool) {
+	in := faults.Apply(w, s, noPower{}, func(f faults.Fault, nodes []string, skipped string, ended bool) {
 		if skipped != "" {
 			skips = append(skips, f.String()+": "+skipped)
 		}
@@ -250,17 +251,17 @@ func TestFaultsAreInjectedAndEnd(t *testing.T) {
 func TestShrinkKeepsTheRelevantFaults(t *testing.T) {
 	for seed := uint64(0); seed < 40; seed++ {
 		st := engine.NewStream(seed, "shrink")
-		s := Draw(st, DrawClimate(st, scope), scope)
+		s := faults.Draw(st, faults.DrawClimate(st, scope), scope)
 		if len(s) < 6 {
 			continue
 		}
 		a, b := s[st.Pick(len(s))], s[st.Pick(len(s))]
 		runs := 0
-		fails := func(c Schedule) bool {
+		fails := func(c faults.Schedule) bool {
 			runs++
 			return contains(c, a) && contains(c, b)
 		}
-		got, used := Shrink(s, 500, fails)
+		got, used := faults.Shrink(s, 500, fails)
 		if !fails(got) || len(got) > 2 {
 			t.Fatalf("seed %d: %d faults shrunk to %d, want at most 2 that still fail:\n%s", seed, len(s), len(got), got)
 		}
@@ -271,8 +272,8 @@ func TestShrinkKeepsTheRelevantFaults(t *testing.T) {
 }
 
 // contains reports whether c has a fault of f's action on f's first target.
-func contains(c Schedule, f Fault) bool {
-	return slices.ContainsFunc(c, func(g Fault) bool { return g.Action == f.Action && g.Left[0] == f.Left[0] })
+func contains(c faults.Schedule, f faults.Fault) bool {
+	return slices.ContainsFunc(c, func(g faults.Fault) bool { return g.Action == f.Action && g.Left[0] == f.Left[0] })
 }
 
 func FuzzParse(f *testing.F) {
@@ -281,11 +282,11 @@ func FuzzParse(f *testing.F) {
 	f.Add("2s failsync log of volume 1 of n1, leader of t-0 for 1s\n3s power n1 between rename and sync of index for 1s\n3s kill n1 before read for 1s")
 	f.Add("after 5s, when n2 leads t-1, after 3 acks=1 acks of t-0 on n2, 2ms later, before its high watermark moves: kill n1 for 3s")
 	f.Fuzz(func(t *testing.T, text string) {
-		s, err := Parse(text)
+		s, err := faults.Parse(text)
 		if err != nil {
 			return
 		}
-		again, err := Parse(s.String())
+		again, err := faults.Parse(s.String())
 		if err != nil || !cmp.Equal(s, again) {
 			t.Fatalf("%q parses, but prints as %q, which does not parse back: %v", text, s.String(), err)
 		}
@@ -294,10 +295,10 @@ func FuzzParse(f *testing.F) {
 
 // Only clients send some classes of requests, so a hold fault of a broker would match nothing.
 func TestHoldFaultsNameNodesThatSendTheRequests(t *testing.T) {
-	sc := Scope{Brokers: []string{"n1"}, Clients: []string{"c1"}, Classes: []string{"produce", "produce-answer"}, ClientClasses: []string{"produce"}, Until: clock.Instant(clock.Second)}
-	c := Climate{Weights: []Weight{{Hold, 1}}, Gap: clock.Millisecond, Long: clock.Second}
+	sc := faults.Scope{Brokers: []string{"n1"}, Clients: []string{"c1"}, Classes: []string{"produce", "produce-answer"}, ClientClasses: []string{"produce"}, Until: clock.Instant(clock.Second)}
+	c := faults.Climate{Weights: []faults.Weight{{faults.Hold, 1}}, Gap: clock.Millisecond, Long: clock.Second}
 	seen := map[string]bool{}
-	for _, f := range Draw(engine.NewStream(1, "x"), c, sc) {
+	for _, f := range faults.Draw(engine.NewStream(1, "x"), c, sc) {
 		seen[f.Class+" from "+f.Left[0].Node] = true
 	}
 	if len(seen) != 2 || !seen["produce from c1"] || !seen["produce-answer from n1"] {

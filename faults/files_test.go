@@ -1,4 +1,4 @@
-package faults
+package faults_test
 
 import (
 	"slices"
@@ -9,6 +9,8 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/faults"
+	"trial/faults/catalog"
 )
 
 // fileWorld is a fakeWorld whose test says when operations on files occur.
@@ -19,7 +21,7 @@ type fileWorld struct {
 
 func (w *fileWorld) Now() clock.Instant { return w.now }
 
-func (w *fileWorld) OnFile(f Fault, node string, _ Volumes, hit func(what string) bool) (stop func()) {
+func (w *fileWorld) OnFile(f faults.Fault, node string, _ faults.Volumes, hit func(what string) bool) (stop func()) {
 	w.note("wait %s", node)
 	w.waits = append(w.waits, hit)
 	return func() { w.note("stop waiting") }
@@ -33,12 +35,12 @@ func (w *fileWorld) operation(at clock.Duration, wait int) {
 // lossyLater allows faults that lose data only from 5s on.
 type lossyLater struct{ w *fileWorld }
 
-func (b lossyLater) Allow(a Action, _ string) (bool, string) {
+func (b lossyLater) Allow(a faults.Action, _ string) (bool, string) {
 	return !a.Loses() || b.w.now >= clock.Instant(5*clock.Second), "too early"
 }
 
 func TestAFaultBeginsWithAnOperationOnAFile(t *testing.T) {
-	s, err := Parse(`
+	s, err := faults.Parse(`
 		1s failrename checkpoint of n1 for 2s
 		1s power n2 after rename of checkpoint for 2s
 		1s slowdisk log of n3 by 1s for 1s
@@ -48,7 +50,7 @@ func TestAFaultBeginsWithAnOperationOnAFile(t *testing.T) {
 	}
 	w := &fileWorld{fakeWorld: fakeWorld{down: map[string]bool{}, froze: map[string]bool{}}}
 	var log []string
-	in := Apply(w, s, lossyLater{w}, func(f Fault, _ []string, skipped string, ended bool) {
+	in := faults.Apply(w, s, lossyLater{w}, func(f faults.Fault, _ []string, skipped string, ended bool) {
 		if ended {
 			return
 		}
@@ -82,14 +84,16 @@ func TestAFaultBeginsWithAnOperationOnAFile(t *testing.T) {
 func TestFaultsOnFilesDoNotChangeTheOthers(t *testing.T) {
 	some := 0
 	for seed := uint64(0); seed < 50; seed++ {
-		draw := func(sc Scope) Schedule {
+		draw := func(sc faults.Scope) faults.Schedule {
 			s := engine.NewStream(seed, "faults")
-			return Draw(s, DrawClimate(s, sc), sc)
+			return faults.Draw(s, faults.DrawClimate(s, sc), sc)
 		}
 		with := scope
-		with.Files, with.FileDraw = []FileKind{{"log", Operations()}}, engine.NewStream(seed, "files")
+		with.Files, with.FileDraw = []faults.FileKind{{"log", faults.Operations()}}, engine.NewStream(seed, "files")
 		all := draw(with)
-		rest := slices.DeleteFunc(slices.Clone(all), Fault.waitsForFile)
+		rest := slices.DeleteFunc(slices.Clone(all), func(f faults.Fault) bool {
+			return f.File.Kind != "" || f.File.When != "" || catalog.Of(f.Action).Syntax.Has(catalog.NextOp)
+		})
 		if d := cmp.Diff(draw(scope).Sorted(), rest.Sorted()); d != "" {
 			t.Fatalf("seed %d (-without +with):\n%s", seed, d)
 		}

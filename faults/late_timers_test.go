@@ -1,4 +1,4 @@
-package faults
+package faults_test
 
 import (
 	"slices"
@@ -9,6 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/faults"
 )
 
 // timerWorld is a fakeWorld whose test says when timers are due.
@@ -60,7 +61,7 @@ func (w *timerWorld) timer(at clock.Duration, node, class string) {
 }
 
 func TestAFaultBeginsWithATimer(t *testing.T) {
-	s, err := Parse(`
+	s, err := faults.Parse(`
 		1s latetimer session of n1 by 0.8s for 2s
 		1s kill n2 before election timer for 1s
 		1s power n3 after fetch timer of n1 for 1s
@@ -71,7 +72,7 @@ func TestAFaultBeginsWithATimer(t *testing.T) {
 	}
 	w := &timerWorld{fakeWorld: fakeWorld{down: map[string]bool{}, froze: map[string]bool{}}}
 	var log []string
-	in := Apply(w, s, nil, func(f Fault, _ []string, skipped string, ended bool) {
+	in := faults.Apply(w, s, nil, func(f faults.Fault, _ []string, skipped string, ended bool) {
 		if !ended {
 			log = append(log, f.At.String()+" "+string(f.Action)+" "+skipped)
 		}
@@ -108,7 +109,7 @@ func TestTimersInSchedulesReadBack(t *testing.T) {
 		"after 3 election timers of n2, before the next fetch timer of c1: kill n1 for 1s",
 		"after 1 election timer of n2: latetimer fetch of n2, n3 by 1s for 2s",
 	} {
-		f, err := ParseFault(line)
+		f, err := faults.ParseFault(line)
 		if err != nil {
 			t.Error(err)
 			continue
@@ -116,11 +117,11 @@ func TestTimersInSchedulesReadBack(t *testing.T) {
 		if got := f.When() + " " + f.String(); got != line {
 			t.Errorf("%q prints as %q", line, got)
 		}
-		if err := CheckTimers(Schedule{f}, []string{"egg"}); err == nil || !strings.Contains(err.Error(), "known are egg") {
+		if err := faults.CheckTimers(faults.Schedule{f}, []string{"egg"}); err == nil || !strings.Contains(err.Error(), "known are egg") {
 			t.Errorf("%q: error %v, want the known classes", line, err)
 		}
 	}
-	if f, err := ParseFault("2s kill n1 before election timer of n9 for 1s"); err != nil || Check(Schedule{f}, scope.Brokers, scope.Clients) == nil {
+	if f, err := faults.ParseFault("2s kill n1 before election timer of n9 for 1s"); err != nil || faults.Check(faults.Schedule{f}, scope.Brokers, scope.Clients) == nil {
 		t.Errorf("a fault waits for a timer of an unknown node: %v", err)
 	}
 	for line, want := range map[string]string{
@@ -134,7 +135,7 @@ func TestTimersInSchedulesReadBack(t *testing.T) {
 		"after 3 timers of n1: kill n1 for 1s":                 "election timers",
 		"after 3 election timers of t-0 on n1: kill n1 for 1s": "does not take \"on\"",
 	} {
-		if _, err := ParseFault(line); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := faults.ParseFault(line); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: error %v, want one that contains %q", line, err, want)
 		}
 	}
@@ -144,16 +145,16 @@ func TestTimersInSchedulesReadBack(t *testing.T) {
 func TestFaultsOnTimersDoNotChangeTheOthers(t *testing.T) {
 	some, seen := 0, map[string]bool{}
 	for seed := uint64(0); seed < 100; seed++ {
-		draw := func(sc Scope) Schedule {
+		draw := func(sc faults.Scope) faults.Schedule {
 			s := engine.NewStream(seed, "faults")
-			sc.Files, sc.FileDraw = []FileKind{{"log", Operations()}}, engine.NewStream(seed, "files")
-			return Draw(s, DrawClimate(s, sc), sc)
+			sc.Files, sc.FileDraw = []faults.FileKind{{"log", faults.Operations()}}, engine.NewStream(seed, "files")
+			return faults.Draw(s, faults.DrawClimate(s, sc), sc)
 		}
 		with := scope
-		with.Timers = []TimerClass{{Name: "a", Clients: scope.Clients}, {Name: "b", Brokers: true}, {Name: "c", Brokers: true, OfController: true}}
+		with.Timers = []faults.TimerClass{{Name: "a", Clients: scope.Clients}, {Name: "b", Brokers: true}, {Name: "c", Brokers: true, OfController: true}}
 		with.TimerDraw = engine.NewStream(seed, "timers")
 		all := draw(with)
-		rest := slices.DeleteFunc(slices.Clone(all), func(f Fault) bool {
+		rest := slices.DeleteFunc(slices.Clone(all), func(f faults.Fault) bool {
 			if f.Timer.Class != "" {
 				seen[f.Timer.Class+" "+string(f.Action)+" "+string(f.Timer.When)] = true
 			}

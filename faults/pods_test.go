@@ -1,4 +1,4 @@
-package faults
+package faults_test
 
 import (
 	"slices"
@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"trial/clock"
+	"trial/faults"
 )
 
 // podWorld is a fakeWorld whose nodes are pods. n3 does not react to a clean shutdown.
@@ -32,12 +33,12 @@ func (w *podWorld) Stop(n string) {
 
 func podFaults(t *testing.T, text string, spare func(string) bool, until clock.Duration, heal bool) []string {
 	t.Helper()
-	s, err := Parse(text)
+	s, err := faults.Parse(text)
 	if err != nil {
 		t.Fatal(err)
 	}
 	w := &podWorld{fakeWorld: &fakeWorld{down: map[string]bool{}, froze: map[string]bool{}}, lives: map[string]uint64{}, spare: spare}
-	in := Apply(w, s, nil, nil)
+	in := faults.Apply(w, s, nil, nil)
 	w.run(clock.Instant(until))
 	if heal {
 		in.Heal()
@@ -82,7 +83,7 @@ func TestPodsAreReplacedLostAndRolled(t *testing.T) {
 
 func TestPodFaultsRoundTrip(t *testing.T) {
 	for _, line := range []string{"1s lose zone a for 5s", "1s roll n1, n2, zone b for 2s", "1s replace leader of t-0, zone a for 2s", "1s cut zone a | rest for 1s"} {
-		s, err := Parse(line)
+		s, err := faults.Parse(line)
 		if err != nil || strings.Join(strings.Fields(s.String()), " ") != line {
 			t.Errorf("%q parses as %q: %v", line, s, err)
 		}
@@ -91,7 +92,7 @@ func TestPodFaultsRoundTrip(t *testing.T) {
 		"1s lose zone for 5s": "the name of the zone is missing", "1s lose zone a of b for 5s": "is not expected here", "1s lose n1": "needs a duration", "1s roll": "a target is missing",
 	} {
 		// unordered: each line is a case of its own
-		if _, err := Parse(line); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := faults.Parse(line); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", line, err, want)
 		}
 	}
@@ -99,11 +100,11 @@ func TestPodFaultsRoundTrip(t *testing.T) {
 
 // A rolling update shrinks to a stop of the one node that matters.
 func TestARollShrinksToAStop(t *testing.T) {
-	s, err := Parse("5s roll n1, n2, n3 for 4s")
+	s, err := faults.Parse("5s roll n1, n2, n3 for 4s")
 	if err != nil {
 		t.Fatal(err)
 	}
-	small, _ := Shrink(s, 100, func(c Schedule) bool { return strings.Contains(c.String(), "n2") })
+	small, _ := faults.Shrink(s, 100, func(c faults.Schedule) bool { return strings.Contains(c.String(), "n2") })
 	if got := strings.Join(strings.Fields(small.String()), " "); got != "5s stop n2 for 0.1s" {
 		t.Errorf("it shrinks to %q", got)
 	}
@@ -117,12 +118,12 @@ func (hastyWorld) GraceOf(n string) clock.Duration {
 }
 
 func TestAPodIsKilledAfterItsOwnGracePeriod(t *testing.T) {
-	s, err := Parse("1s replace n1, n3 for 5s")
+	s, err := faults.Parse("1s replace n1, n3 for 5s")
 	if err != nil {
 		t.Fatal(err)
 	}
 	w := hastyWorld{&podWorld{fakeWorld: &fakeWorld{down: map[string]bool{}, froze: map[string]bool{}}, lives: map[string]uint64{}}}
-	Apply(w, s, nil, nil)
+	faults.Apply(w, s, nil, nil)
 	w.run(clock.Instant(4 * clock.Second))
 	if d := cmp.Diff([]string{"1s kill n1", "1s stop n3", "3s kill n3"}, w.calls); d != "" {
 		t.Errorf("-want +got:\n%s", d)

@@ -1,4 +1,4 @@
-package faults
+package faults_test
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"trial/clock"
+	"trial/faults"
 )
 
 func TestAMomentOfARequestIsReadAndPrinted(t *testing.T) {
@@ -14,15 +15,15 @@ func TestAMomentOfARequestIsReadAndPrinted(t *testing.T) {
 		"slow app-1 > n1 by 0.2s before commit for 3s", "reset app-1 | n1 after commit", "late produce from app-1 after commit for 3s",
 		"pause app-1 before call 3 to n1 for 4s", "stop app-1 after fetch for 1s", "pause app-1 before sync 2 for 1s",
 	} {
-		f, err := ParseFault("1s " + text)
-		if err != nil || f.String() != text || Check(Schedule{f}, []string{"n1"}, []string{"app-1"}) != nil {
+		f, err := faults.ParseFault("1s " + text)
+		if err != nil || f.String() != text || faults.Check(faults.Schedule{f}, []string{"n1"}, []string{"app-1"}) != nil {
 			t.Errorf("%q is read as %q: %v", text, f, err)
 		}
 	}
 	for _, text := range []string{"kill n1 after commit for 1s", "kill app-1, app-2 before send for 1s", "stall leader of t-0 for 1s"} {
-		f, err := ParseFault("1s " + text)
+		f, err := faults.ParseFault("1s " + text)
 		if err == nil {
-			err = Check(Schedule{f}, []string{"n1"}, []string{"app-1", "app-2"})
+			err = faults.Check(faults.Schedule{f}, []string{"n1"}, []string{"app-1", "app-2"})
 		}
 		if err == nil || !strings.Contains(err.Error(), "one machine of a service") {
 			t.Errorf("%q: %v", text, err)
@@ -32,7 +33,7 @@ func TestAMomentOfARequestIsReadAndPrinted(t *testing.T) {
 
 // machines is a World whose nodes always run. It has only the methods that these tests need.
 type machines struct {
-	World
+	faults.World
 	timers []machineTimer
 	began  func(clock.Instant, string)
 }
@@ -64,13 +65,13 @@ func (m *machines) runTo(until clock.Instant) {
 	}
 }
 
-func applyToMachines(t *testing.T, text string) (m *machines, in *Injector, log *[]string) {
-	s, err := Parse(text)
+func applyToMachines(t *testing.T, text string) (m *machines, in *faults.Injector, log *[]string) {
+	s, err := faults.Parse(text)
 	if err != nil {
 		t.Fatal(err)
 	}
 	m, log = &machines{}, new([]string)
-	return m, Apply(m, s, nil, func(f Fault, _ []string, skipped string, ended bool) {
+	return m, faults.Apply(m, s, nil, func(f faults.Fault, _ []string, skipped string, ended bool) {
 		if !ended {
 			*log = append(*log, strings.TrimSpace(f.At.String()+" "+f.String()+" "+f.Thread+skipped))
 		}
@@ -80,11 +81,11 @@ func applyToMachines(t *testing.T, text string) (m *machines, in *Injector, log 
 func TestAFaultWaitsForItsMoment(t *testing.T) {
 	const s = clock.Instant(clock.Second)
 	m, in, log := applyToMachines(t, "1s kill a after commit for 1s\n1s kill b before send for 1s\n5s kill c after send for 1s")
-	in.Reached(0, "a", RequestFault{When: After, Kind: CommitRequest})
+	in.Reached(0, "a", faults.RequestFault{When: faults.After, Kind: faults.CommitRequest})
 	m.runTo(2 * s)
-	in.Reached(2*s, "a", RequestFault{When: Before, Kind: CommitRequest})
-	in.Reached(2*s, "b", RequestFault{When: After, Kind: CommitRequest})
-	in.Reached(3*s, "a", RequestFault{When: After, Kind: CommitRequest})
+	in.Reached(2*s, "a", faults.RequestFault{When: faults.Before, Kind: faults.CommitRequest})
+	in.Reached(2*s, "b", faults.RequestFault{When: faults.After, Kind: faults.CommitRequest})
+	in.Reached(3*s, "a", faults.RequestFault{When: faults.After, Kind: faults.CommitRequest})
 	if in.AwaitsRequest("a") || !in.AwaitsRequest("b") {
 		t.Error("only the fault of b must still wait")
 	}
@@ -100,7 +101,7 @@ func TestAFaultCountsTheCallsToItsPeer(t *testing.T) {
 	m, in, log := applyToMachines(t, "0s kill a before call 2 to db for 1s")
 	m.runTo(0)
 	for at, peer := range []string{"db", "cache", "db", "db"} {
-		in.Reached(clock.Instant(clock.Ms(int64(at))), "a", RequestFault{When: Before, Kind: CallRequest, Peer: peer})
+		in.Reached(clock.Instant(clock.Ms(int64(at))), "a", faults.RequestFault{When: faults.Before, Kind: faults.CallRequest, Peer: peer})
 	}
 	if want := []string{"0.002s kill a before call 2 to db for 1s"}; !slices.Equal(*log, want) {
 		t.Errorf("%q, want %q", *log, want)

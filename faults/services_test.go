@@ -1,4 +1,4 @@
-package faults
+package faults_test
 
 import (
 	"slices"
@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"trial/clock"
+	"trial/faults"
 )
 
 // serviceWorld has machines that run services.
@@ -21,7 +22,7 @@ func (w *serviceWorld) Services() []string { return w.names }
 // "service K" counts the machines by name, from 1, and starts again after the last one. The number of
 // machines is that at the time of the fault.
 func TestServicesAreFoundWhenTheFaultStarts(t *testing.T) {
-	s, err := Parse(`
+	s, err := faults.Parse(`
 		1s kill service 1 for 1s
 		2s kill service 2, service 1 for 0.5s
 		3s pause service 11 for 1s
@@ -29,12 +30,12 @@ func TestServicesAreFoundWhenTheFaultStarts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := Check(s, scope.Brokers, nil); err != nil {
+	if err := faults.Check(s, scope.Brokers, nil); err != nil {
 		t.Fatal(err)
 	}
 	w := &serviceWorld{fakeWorld: &fakeWorld{down: map[string]bool{}, froze: map[string]bool{}}}
 	var skips []string
-	Apply(w, s, nil, func(f Fault, _ []string, skipped string, _ bool) {
+	faults.Apply(w, s, nil, func(f faults.Fault, _ []string, skipped string, _ bool) {
 		if skipped != "" {
 			skips = append(skips, f.String()+": "+skipped)
 		}
@@ -49,25 +50,25 @@ func TestServicesAreFoundWhenTheFaultStarts(t *testing.T) {
 	if d := cmp.Diff(want, w.calls); d != "" {
 		t.Errorf("calls of the world (-want +got):\n%s", d)
 	}
-	if want := []string{"kill service 1 for 1s: " + ErrNobody.Error()}; !slices.Equal(skips, want) {
+	if want := []string{"kill service 1 for 1s: " + faults.ErrNobody.Error()}; !slices.Equal(skips, want) {
 		t.Errorf("skipped %q, want %q", skips, want)
 	}
 }
 
 // Clients could already be called "service" before this target existed.
 func TestAClientCanBeCalledService(t *testing.T) {
-	s, err := Parse("1s kill service, n1 for 3s\n2s cut service | rest for 1s")
+	s, err := faults.Parse("1s kill service, n1 for 3s\n2s cut service | rest for 1s")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := Check(s, scope.Brokers, []string{"service"}); err != nil {
+	if err := faults.Check(s, scope.Brokers, []string{"service"}); err != nil {
 		t.Error(err)
 	}
-	if err := Check(s, scope.Brokers, nil); err == nil || !strings.Contains(err.Error(), "service 1") {
+	if err := faults.Check(s, scope.Brokers, nil); err == nil || !strings.Contains(err.Error(), "service 1") {
 		t.Errorf("error %v does not show how to name a service", err)
 	}
 	w := &fakeWorld{down: map[string]bool{}, froze: map[string]bool{}}
-	Apply(w, s[:1], nil, nil)
+	faults.Apply(w, s[:1], nil, nil)
 	w.run(clock.Instant(2 * clock.Second))
 	if want := []string{"1s kill service", "1s kill n1"}; !slices.Equal(w.calls, want) {
 		t.Errorf("calls %q, want %q", w.calls, want)

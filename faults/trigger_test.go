@@ -1,4 +1,4 @@
-package faults
+package faults_test
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/clock"
+	"trial/faults"
 )
 
 // Accepted forms of triggers, and their printed form.
@@ -46,15 +47,15 @@ func TestTriggersParseAndPrint(t *testing.T) {
 		if want == "" {
 			want = in
 		}
-		f, err := ParseFault(in + ": kill n1 for 1s")
+		f, err := faults.ParseFault(in + ": kill n1 for 1s")
 		if err != nil {
 			t.Errorf("%q: %v", in, err)
 			continue
 		}
-		if got := f.anchor(); got != want {
-			t.Errorf("%q prints as %q, want %q", in, got, want)
+		if got := f.When(); got != want+":" {
+			t.Errorf("%q prints as %q, want %q", in, got, want+":")
 		}
-		again, err := ParseFault(f.When() + " " + f.String())
+		again, err := faults.ParseFault(f.When() + " " + f.String())
 		if d := cmp.Diff(f, again); err != nil || d != "" {
 			t.Errorf("%q does not read back: %v %s", f.When(), err, d)
 		}
@@ -93,11 +94,11 @@ func TestErrorsOfTriggersShowAValidForm(t *testing.T) {
 		"when n1 is controller, before its high watermark moves: kill n1 for 1s": "the partition of the high watermark is missing",
 		"5s after 3 acks of t-0: kill n1 for 1s":                                 "after 5s, when",
 	} {
-		if _, err := ParseFault(line); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := faults.ParseFault(line); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: error %v, want one that says %q", line, err, want)
 		}
 	}
-	if _, err := Parse("1s kill n1 for 1s\nafter 3 axes of t-0: kill n1 for 1s"); err == nil || !strings.Contains(err.Error(), "line 2") {
+	if _, err := faults.Parse("1s kill n1 for 1s\nafter 3 axes of t-0: kill n1 for 1s"); err == nil || !strings.Contains(err.Error(), "line 2") {
 		t.Errorf("error %v does not name line 2", err)
 	}
 	for line, want := range map[string]string{
@@ -109,53 +110,58 @@ func TestErrorsOfTriggersShowAValidForm(t *testing.T) {
 		"after 1 end of x1: kill n1 for 1s":                              "there is no node x1; there are n1, n2, n3, c1, c2",
 		"after 1 ack of t-0, before the next ack of u-0: kill n1 for 1s": "there is no partition u-0",
 	} {
-		s, err := Parse(line)
+		s, err := faults.Parse(line)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := CheckAnchors(s, scope.Brokers, scope.Clients, scope.Partitions); err == nil || !strings.Contains(err.Error(), want) {
+		if err := faults.CheckAnchors(s, scope.Brokers, scope.Clients, scope.Partitions); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: error %v, want one that says %q", line, err, want)
 		}
 	}
 }
 
 // drawEvent generates an event of any kind, or a state.
-func drawEvent(t *rapid.T, states bool) Event {
-	rows := slices.DeleteFunc(slices.Clone(kinds[:]), func(k kind) bool { return k.state != states || k.name == Message }) // it cannot follow "before"
-	k := rapid.SampledFrom(rows).Draw(t, "kind")
-	e := Event{What: k.name}
-	switch k.of {
-	case SomePartition:
+func drawEvent(t *rapid.T, states bool) faults.Event {
+	kinds := slices.DeleteFunc(faults.Counted(), func(h faults.Happening) bool { return h == faults.Message }) // it cannot follow "before"
+	if states {
+		kinds = []faults.Happening{faults.Leads, faults.IsController, faults.ISRIs, faults.HWReaches, faults.NoLeader}
+	}
+	e := faults.Event{What: rapid.SampledFrom(kinds).Draw(t, "kind")}
+	subject := e.What.Subject()
+	switch subject {
+	case faults.SomePartition:
 		e.Of = rapid.SampledFrom(scope.Partitions).Draw(t, "partition")
-	case SomeBroker:
+	case faults.SomeBroker:
 		e.Of = rapid.SampledFrom(scope.Brokers).Draw(t, "broker")
-	case SomeClient, SomeNode:
+	case faults.SomeClient, faults.SomeNode:
 		e.Of = rapid.SampledFrom(scope.Clients).Draw(t, "client")
 	}
-	if k.on && (states || rapid.Bool().Draw(t, "on")) {
+	wholePartition := slices.Contains([]faults.Happening{faults.ISRShrink, faults.ISRExpansion, faults.ISRIs, faults.HWReaches, faults.NoLeader}, e.What)
+	onBroker := subject == faults.Nothing || subject == faults.SomePartition && !wholePartition
+	if onBroker && (states || rapid.Bool().Draw(t, "on")) {
 		e.On = rapid.SampledFrom(scope.Brokers).Draw(t, "where")
 	}
-	switch k.name {
-	case ISRIs:
-		e.Set = Members(rapid.SliceOf(rapid.SampledFrom(scope.Brokers)).Draw(t, "members"))
-	case HWReaches:
+	switch e.What {
+	case faults.ISRIs:
+		e.Set = faults.Members(rapid.SliceOf(rapid.SampledFrom(scope.Brokers)).Draw(t, "members"))
+	case faults.HWReaches:
 		e.To = rapid.Int64Min(1).Draw(t, "offset")
-	case TimerFiring:
+	case faults.TimerFiring:
 		e.Timer = rapid.SampledFrom([]string{"election", "sender"}).Draw(t, "class")
 	}
 	return e
 }
 
-func drawTrigger(t *rapid.T, f *Fault) {
+func drawTrigger(t *rapid.T, f *faults.Fault) {
 	f.At = clock.Instant(rapid.Int64Range(0, int64(clock.Hour)).Draw(t, "not before"))
 	for i := range rapid.IntRange(1, 4).Draw(t, "steps") {
 		switch rapid.IntRange(0, min(i, 1)+1).Draw(t, "step") {
 		case 0:
-			f.Steps = append(f.Steps, Step{Event: drawEvent(t, false), Count: rapid.Int64Min(1).Draw(t, "count")})
+			f.Steps = append(f.Steps, faults.Step{Event: drawEvent(t, false), Count: rapid.Int64Min(1).Draw(t, "count")})
 		case 1:
-			f.Steps = append(f.Steps, Step{Event: drawEvent(t, true), Count: 1})
+			f.Steps = append(f.Steps, faults.Step{Event: drawEvent(t, true), Count: 1})
 		default:
-			f.Steps = append(f.Steps, Step{Later: clock.Duration(rapid.Int64Range(1, int64(clock.Hour)).Draw(t, "later"))})
+			f.Steps = append(f.Steps, faults.Step{Later: clock.Duration(rapid.Int64Range(1, int64(clock.Hour)).Draw(t, "later"))})
 		}
 	}
 	if rapid.Bool().Draw(t, "guarded") {
@@ -166,9 +172,9 @@ func drawTrigger(t *rapid.T, f *Fault) {
 // Schedules with and without triggers print and parse back.
 func TestSchedulesWithTriggersRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		var want Schedule
+		var want faults.Schedule
 		for range rapid.IntRange(1, 5).Draw(t, "faults") {
-			f, err := ParseFault(rapid.SampledFrom([]string{
+			f, err := faults.ParseFault(rapid.SampledFrom([]string{
 				"2s kill leader of t-0 for 3s", "0.5s cut n1, n2 > rest for 1.5s", "3s hold heartbeat from n1 for 4s", "7s reset n1 | n2",
 			}).Draw(t, "fault"))
 			if err != nil {
@@ -179,14 +185,14 @@ func TestSchedulesWithTriggersRoundTrip(t *testing.T) {
 			}
 			want = append(want, f)
 		}
-		got, err := Parse(want.String())
+		got, err := faults.Parse(want.String())
 		if err != nil {
 			t.Fatalf("%v\n%s", err, want)
 		}
 		if d := cmp.Diff(want, got); d != "" {
 			t.Fatalf("a schedule does not read back as it was printed (-want +got):\n%s\n%s", d, want)
 		}
-		if err := CheckAnchors(got, scope.Brokers, scope.Clients, scope.Partitions); err != nil {
+		if err := faults.CheckAnchors(got, scope.Brokers, scope.Clients, scope.Partitions); err != nil {
 			t.Fatal(err)
 		}
 		if d := cmp.Diff(len(want), len(got.Sorted())); d != "" {
@@ -198,29 +204,29 @@ func TestSchedulesWithTriggersRoundTrip(t *testing.T) {
 // reportingWorld is a fakeWorld that reports its events.
 type reportingWorld struct {
 	fakeWorld
-	states  map[Event]bool
+	states  map[faults.Event]bool
 	watches []*fakeWatch
-	later   [][]Event // events that are caused by injected faults
+	later   [][]faults.Event // events that are caused by injected faults
 	came    []string
 }
 
 type fakeWatch struct {
-	e, unless Event
+	e, unless faults.Event
 	f         func()
 	stopped   bool
 }
 
-func (w *reportingWorld) Now() clock.Instant { return w.now }
-func (w *reportingWorld) Holds(e Event) bool { return w.states[e] }
-func (w *reportingWorld) Came(f Fault, step int) {
+func (w *reportingWorld) Now() clock.Instant        { return w.now }
+func (w *reportingWorld) Holds(e faults.Event) bool { return w.states[e] }
+func (w *reportingWorld) Came(f faults.Fault, step int) {
 	w.came = append(w.came, fmt.Sprint(w.now, " ", f.Steps[step]))
 }
 func (w *reportingWorld) Kill(n string) {
 	w.fakeWorld.Kill(n)
-	w.later = append(w.later, []Event{{What: End, Of: n}})
+	w.later = append(w.later, []faults.Event{{What: faults.End, Of: n}})
 }
 
-func (w *reportingWorld) Watch(e, unless Event, f func()) func() {
+func (w *reportingWorld) Watch(e, unless faults.Event, f func()) func() {
 	x := &fakeWatch{e: e, unless: unless, f: f}
 	w.watches = append(w.watches, x)
 	return func() { x.stopped = true }
@@ -229,11 +235,11 @@ func (w *reportingWorld) Watch(e, unless Event, f func()) func() {
 // happen adds one simulation event, in which several trigger events may happen.
 func (w *reportingWorld) happen(at clock.Instant, lines ...string) {
 	w.At(at, func() {
-		var batch []Event
+		var batch []faults.Event
 		for _, l := range lines {
-			f, err := ParseFault("after 1 " + l + ": kill n1 for 1s")
+			f, err := faults.ParseFault("after 1 " + l + ": kill n1 for 1s")
 			if strings.HasPrefix(l, "when ") {
-				f, err = ParseFault(l + ": kill n1 for 1s")
+				f, err = faults.ParseFault(l + ": kill n1 for 1s")
 			}
 			if err != nil {
 				panic(err)
@@ -319,13 +325,13 @@ func TestFaultsAreInjectedDirectlyAfterTheirTrigger(t *testing.T) {
 			[]string{"0.001s event ack of t-0", "0.001s kill n1", "0.001s kill n2", "1.001s start n1", "1.001s start n2"}, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s, err := Parse(c.fault)
+			s, err := faults.Parse(c.fault)
 			if err != nil {
 				t.Fatal(err)
 			}
-			w := &reportingWorld{fakeWorld: fakeWorld{down: map[string]bool{}, froze: map[string]bool{}}, states: map[Event]bool{}}
+			w := &reportingWorld{fakeWorld: fakeWorld{down: map[string]bool{}, froze: map[string]bool{}}, states: map[faults.Event]bool{}}
 			skipped := ""
-			in := Apply(w, s, noPower{}, func(_ Fault, _ []string, why string, _ bool) {
+			in := faults.Apply(w, s, noPower{}, func(_ faults.Fault, _ []string, why string, _ bool) {
 				if why != "" {
 					skipped = why
 				}
@@ -349,12 +355,12 @@ func TestFaultsAreInjectedDirectlyAfterTheirTrigger(t *testing.T) {
 
 // If a World does not report its events, only the faults with triggers are skipped.
 func TestTriggersNeedAWorldThatReportsEvents(t *testing.T) {
-	s, err := Parse("after 1 ack of t-0: kill n1 for 1s\n1s kill n2 for 1s")
+	s, err := faults.Parse("after 1 ack of t-0: kill n1 for 1s\n1s kill n2 for 1s")
 	if err != nil {
 		t.Fatal(err)
 	}
 	w := &fakeWorld{down: map[string]bool{}, froze: map[string]bool{}}
-	in := Apply(w, s, nil, nil)
+	in := faults.Apply(w, s, nil, nil)
 	w.run(clock.Instant(5 * clock.Second))
 	in.Heal()
 	if in.Injected() != 1 || in.Skipped() != 1 {
@@ -364,7 +370,7 @@ func TestTriggersNeedAWorldThatReportsEvents(t *testing.T) {
 
 func TestSortingKeepsFaultsWithTriggersInPlace(t *testing.T) {
 	text := "5s kill n1 for 1s\nwhen n2 leads t-0: kill n2 for 1s\n2s kill n3 for 1s\nafter 9s, when n3 leads t-0: kill n3 for 1s\n"
-	s, err := Parse(text)
+	s, err := faults.Parse(text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -379,17 +385,17 @@ func TestSortingKeepsFaultsWithTriggersInPlace(t *testing.T) {
 }
 
 func TestShrinkSimplifiesTriggers(t *testing.T) {
-	s, err := Parse("after 4s, when n2 leads t-0, after 900 acks of t-0, 3.5s later, before the next ISR shrink of t-0: kill n1 for 1s")
+	s, err := faults.Parse("after 4s, when n2 leads t-0, after 900 acks of t-0, 3.5s later, before the next ISR shrink of t-0: kill n1 for 1s")
 	if err != nil {
 		t.Fatal(err)
 	}
 	// The failure needs the leadership and at least 100 acknowledgements.
-	fails := func(c Schedule) bool {
+	fails := func(c faults.Schedule) bool {
 		st := c[0].Steps
-		return slices.ContainsFunc(st, func(s Step) bool { return s.Event.What == Leads }) &&
-			slices.ContainsFunc(st, func(s Step) bool { return s.Event.What == Ack && s.Count >= 100 })
+		return slices.ContainsFunc(st, func(s faults.Step) bool { return s.Event.What == faults.Leads }) &&
+			slices.ContainsFunc(st, func(s faults.Step) bool { return s.Event.What == faults.Ack && s.Count >= 100 })
 	}
-	got, used := SimplerAnchors(s, 100, fails)
+	got, used := faults.SimplerAnchors(s, 100, fails)
 	if f := got[0]; f.At != 0 || f.Before.What != "" || len(f.Steps) != 2 || f.Steps[1].Count > 150 || !fails(got) {
 		t.Errorf("after %d runs: %s", used, got)
 	}

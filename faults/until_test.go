@@ -1,8 +1,10 @@
-package faults
+package faults_test
 
 import (
 	"strings"
 	"testing"
+
+	"trial/faults"
 )
 
 func TestMomentsOfProgramsAreWrittenAsTheyAreRead(t *testing.T) {
@@ -16,7 +18,7 @@ func TestMomentsOfProgramsAreWrittenAsTheyAreRead(t *testing.T) {
 		`clog db > app-1 until timeout db of app-1 within 60s`,
 		`refuse call at endpoint with 503 until after commit of app-2`,
 	} {
-		f, err := ParseFault("1s " + text)
+		f, err := faults.ParseFault("1s " + text)
 		if err != nil || f.String() != text {
 			t.Errorf("%s\nis read as\n%v, with the error %v", text, f, err)
 		}
@@ -34,7 +36,7 @@ func TestWrongMomentsSayWhatIsRight(t *testing.T) {
 		`stall app-1 for 3s until exit`:              "can end only",
 		`cut app-1 | db until exit until after send`: "can end only",
 	} {
-		if _, err := ParseFault("1s " + text); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := faults.ParseFault("1s " + text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: the error is %v, want %q", text, err, want)
 		}
 	}
@@ -42,16 +44,16 @@ func TestWrongMomentsSayWhatIsRight(t *testing.T) {
 
 func TestAMomentSelectsByItsText(t *testing.T) {
 	for _, c := range []struct {
-		kind           RequestKind
+		kind           faults.RequestKind
 		wanted, actual string
 		matches        bool
 	}{
-		{NamedRequest, "Produce", "Produce orders", true}, {NamedRequest, "Fetch", "OffsetFetch", false},
-		{LinePrinted, "failed", "send failed: 7", true},
-		{LineReached, "a.py:4", "/src/a.py:4", true}, {LineReached, "a.py:4", "a.py:4", true}, {LineReached, "./src/a.py:4", "/src/a.py:4", true},
-		{LineReached, "a.py:4", "/src/data.py:4", false}, {LineReached, "a.py:4", "/src/a.py:41", false},
+		{faults.NamedRequest, "Produce", "Produce orders", true}, {faults.NamedRequest, "Fetch", "OffsetFetch", false},
+		{faults.LinePrinted, "failed", "send failed: 7", true},
+		{faults.LineReached, "a.py:4", "/src/a.py:4", true}, {faults.LineReached, "a.py:4", "a.py:4", true}, {faults.LineReached, "./src/a.py:4", "/src/a.py:4", true},
+		{faults.LineReached, "a.py:4", "/src/data.py:4", false}, {faults.LineReached, "a.py:4", "/src/a.py:41", false},
 	} {
-		if got := (RequestFault{Kind: c.kind, Text: c.wanted}).Matches(RequestFault{Kind: c.kind, Text: c.actual}); got != c.matches {
+		if got := (faults.RequestFault{Kind: c.kind, Text: c.wanted}).Matches(faults.RequestFault{Kind: c.kind, Text: c.actual}); got != c.matches {
 			t.Errorf("%s %q matches %q: %v", c.kind, c.wanted, c.actual, got)
 		}
 	}

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"trial/client/internal/difficult"
+	"trial/internal/data/xslices"
 )
 
 // Difficult is a set of kinds of data that Kafka accepts and that tests rarely have.
@@ -44,4 +47,28 @@ func parseDifficult(s string) (d Difficult, err error) {
 		d |= 1 << i
 	}
 	return d, nil
+}
+
+// DifficultKeyList returns the keys of DifficultKeys.
+func DifficultKeyList() [][]byte { return copies(difficult.Keys) }
+
+// DifficultValueList returns the values of DifficultValues.
+func DifficultValueList() [][]byte { return copies(difficult.Values) }
+
+func copies(list [][]byte) [][]byte { return xslices.Map(list, slices.Clone) }
+
+// DataSettings are the settings of the data of all roles with a producer. Without them keys are short
+// texts, values are padding, and timestamps are the current time.
+type DataSettings struct {
+	Difficult Difficult // one record in two has data of one of these kinds
+	EdgeBytes int       // one record in eight makes a batch of this size, or of one byte more or less; 0: none
+}
+
+// choose returns the special parts of the next record.
+func (p *program) choose(s *DataSettings, idempotent bool) difficult.Parts {
+	has := func(kind Difficult) bool { return s.Difficult&kind != 0 }
+	return difficult.Choose(p.h, p.rng, difficult.Settings{
+		Keys: has(DifficultKeys), Values: has(DifficultValues), Headers: has(DifficultHeaders),
+		Times: has(DifficultTimes), FarTimes: has(DifficultFarTimes), EdgeBytes: s.EdgeBytes, Idempotent: idempotent,
+	})
 }

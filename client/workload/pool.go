@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"trial/client/internal/pending"
 	"trial/clock"
 	"trial/engine"
 )
@@ -10,18 +11,18 @@ import (
 // it.
 type pool struct {
 	h       engine.Host
-	work    func(input)
+	work    func(pending.Input)
 	tasks   []task
 	timer   engine.Timer
 	emptied func()
 }
 
 type task struct {
-	in input
+	in pending.Input
 	at clock.Instant // when it is processed
 }
 
-func (p *pool) add(in input, takes clock.Duration) {
+func (p *pool) add(in pending.Input, takes clock.Duration) {
 	p.tasks = append(p.tasks, task{in, p.h.Now().Add(takes)})
 	p.arm()
 }
@@ -48,7 +49,7 @@ func (p *pool) arm() {
 
 // run processes the records that are due.
 func (p *pool) run() {
-	var due []input
+	var due []pending.Input
 	left := p.tasks[:0]
 	for _, t := range p.tasks {
 		if p.h.Now().Before(t.at) {

@@ -8,6 +8,7 @@ import (
 
 	"trial/checks/history"
 	"trial/client"
+	"trial/client/internal/difficult"
 	"trial/clock"
 	"trial/internal/kafka/record/codec"
 )
@@ -160,8 +161,8 @@ func (w *producer) tick() {
 func (w *producer) send() {
 	topic, partition, key := w.target()
 	special := w.choose(&w.cfg.DataSettings, w.cfg.Idempotent)
-	if special.keyed {
-		if key, partition = special.key, client.AnyPartition; w.cfg.Spread == SpreadKeys {
+	if special.Keyed {
+		if key, partition = special.Key, client.AnyPartition; w.cfg.Spread == SpreadKeys {
 			partition = client.KeyPartition(key, int32(w.partitionsOf(topic)))
 		}
 	}
@@ -172,7 +173,7 @@ func (w *producer) send() {
 	w.counter++
 	id := history.MakeID(w.p.Instance, w.counter)
 	if key != nil && w.cfg.Deletes > 0 && w.rng.Chance(1, int64(w.cfg.Deletes)) {
-		special.free, special.value = true, nil // a tombstone
+		special.Free, special.Value = true, nil // a tombstone
 	}
 	bytes := w.cfg.RecordBytes
 	if w.cfg.Huge > 0 && w.rng.Chance(1, int64(w.cfg.Huge)) {
@@ -198,12 +199,12 @@ type unplaced struct {
 	id      history.RecordID
 	topic   client.TopicID
 	bytes   int
-	special special
+	special difficult.Parts
 	placed  func(*client.Message, int32)
 }
 
 // placeLater returns the function that fills a record again when it has its partition.
-func (w *producer) placeLater(id history.RecordID, topic client.TopicID, bytes int, s *special) func(*client.Message, int32) {
+func (w *producer) placeLater(id history.RecordID, topic client.TopicID, bytes int, s *difficult.Parts) func(*client.Message, int32) {
 	var u *unplaced
 	if n := len(w.unplaced); n > 0 {
 		u, w.unplaced = w.unplaced[n-1], w.unplaced[:n-1]
@@ -224,11 +225,11 @@ func (w *producer) newUnplaced() *unplaced {
 }
 
 // fill gives a record its value and headers.
-func (w *producer) fill(m *client.Message, id history.RecordID, topic client.TopicID, partition int32, bytes int, s *special) {
+func (w *producer) fill(m *client.Message, id history.RecordID, topic client.TopicID, partition int32, bytes int, s *difficult.Parts) {
 	w.label(m)
-	s.apply(m, id, topic, partition)
-	if !s.free {
-		size := s.valueBytes(m, bytes)
+	s.Apply(m, id, topic, partition)
+	if !s.Free {
+		size := s.ValueBytes(m, bytes)
 		m.Value = history.AppendPayload(m.Value[:0], w.run.InValue(id), history.TopicID(topic), partition, size)
 	}
 }

@@ -83,8 +83,8 @@ func (w *sharer) write(in *client.ShareRecord, done func()) {
 	m := &client.Message{Topic: t.Name, Partition: int32((int64(in.Partition) + in.Offset) % int64(t.Partitions)), TimestampMs: w.h.WallMs()}
 	plain := w.choose(&DataSettings{}, true)
 	id := history.MakeID(o.p.Instance, o.counter)
-	m.Key = w.run.keyFor(t.Name, uint64(id), plain.key)
-	plain.fill(m, w.run.InValue(id), t.ID, w.cfg.RecordBytes)
+	m.Key = w.run.keyFor(t.Name, uint64(id), plain.Key)
+	plain.Fill(m, w.run.InValue(id), t.ID, w.cfg.RecordBytes)
 	m.Done = func(_ *client.Message, r client.Result) {
 		if r.Outcome == history.OK || w.cfg.Promise == AtMostOnce {
 			done()

@@ -137,8 +137,8 @@ func (w *transactor) put(topic int, partition int32, key []byte, amount int32) b
 	m := &client.Message{Topic: t.Name, Partition: partition, Key: key, TimestampMs: w.h.WallMs(), Done: func(*client.Message, client.Result) {}}
 	if key == nil {
 		special := w.choose(&w.cfg.DataSettings, true)
-		m.Key = special.key
-		special.fill(m, w.run.InValue(id), t.ID, w.cfg.RecordBytes)
+		m.Key = special.Key
+		special.Fill(m, w.run.InValue(id), t.ID, w.cfg.RecordBytes)
 	} else {
 		m.Value = history.WrapPayload(nil, w.run.InValue(id), history.TopicID(t.ID), partition, strconv.AppendInt(nil, int64(amount), 10))
 	}

@@ -8,6 +8,7 @@ import (
 
 	"trial/checks/history"
 	"trial/client"
+	"trial/client/internal/pending"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/timers"
@@ -76,15 +77,15 @@ type worker struct {
 
 	parts          []workPart // in the order in which they were assigned
 	txn            int64      // open transaction, 0: none
-	inputs         inputs
-	unacknowledged int           // outputs without an acknowledgement
-	pool           pool          // other threads that process records
-	failedOutputs  []input       // inputs whose output failed and is written again soon
-	outputLost     bool          // an output will never be written, so the offsets must not be committed
-	committing     bool          // a commit or an abort is in progress
-	revoke         func()        // called when that has ended
-	draining       clock.Instant // when an output was last acknowledged during the current revocation, or 0
-	overloaded     clock.Instant // see Membership.Overloaded
+	inputs         pending.Inputs
+	unacknowledged int             // outputs without an acknowledgement
+	pool           pool            // other threads that process records
+	failedOutputs  []pending.Input // inputs whose output failed and is written again soon
+	outputLost     bool            // an output will never be written, so the offsets must not be committed
+	committing     bool            // a commit or an abort is in progress
+	revoke         func()          // called when that has ended
+	draining       clock.Instant   // when an output was last acknowledged during the current revocation, or 0
+	overloaded     clock.Instant   // see Membership.Overloaded
 	incarnations   int
 	staleClaim     bool // the reason of its last restart, see client.Member.FailedOnStaleClaim
 	stopped        bool
@@ -102,15 +103,6 @@ type workPart struct {
 	next         int64
 	epoch        int32 // leader epoch of the record before next, -1 unknown
 	hasCommitted bool  // the group has a committed offset, as far as the worker knows
-}
-
-// input is a record that was read.
-type input struct {
-	client.TopicPartition
-	id      client.TopicID
-	session int32
-	offset  int64
-	record  history.RecordID
 }
 
 func (w *worker) boot() error {
@@ -241,7 +233,7 @@ func (w *worker) closeClients() {
 	w.h.StopTimer(&w.slowTimer)
 	w.h.StopTimer(&w.subscribeTimer)
 	w.recordAssignment(history.Lost, w.names(), history.WhyClosed)
-	w.parts, w.inputs, w.txn, w.unacknowledged, w.committing, w.revoke = nil, inputs{}, 0, 0, false, nil
+	w.parts, w.inputs, w.txn, w.unacknowledged, w.committing, w.revoke = nil, pending.Inputs{}, 0, 0, false, nil
 	w.failedOutputs, w.outputLost = nil, false
 	if w.m != nil {
 		w.m.Kill()
@@ -302,7 +294,7 @@ func (w *worker) onLost(parts []client.TopicPartition, then func()) {
 	}
 	w.recordAssignment(history.Lost, parts, "")
 	w.parts = slices.DeleteFunc(w.parts, func(p workPart) bool { return slices.Contains(parts, p.TopicPartition) })
-	w.inputs.drop(parts)
+	w.inputs.Drop(parts)
 	w.revoke = then
 	switch {
 	case w.committing:
@@ -352,8 +344,8 @@ func (w *worker) onRecord(r *client.Record) {
 	e.Session, e.Committed = o.Session, true
 	w.Add(e)
 	o.next, o.epoch = r.Offset+1, r.LeaderEpoch
-	in := input{TopicPartition: o.TopicPartition, id: o.ID, session: o.Session, offset: r.Offset, record: e.Record}
-	w.inputs.add(in)
+	in := pending.Input{TopicPartition: o.TopicPartition, TopicID: o.ID, Session: o.Session, Offset: r.Offset, Record: e.Record}
+	w.inputs.Add(in)
 	switch w.cfg.Promise {
 	case AtMostOnce:
 		return
@@ -458,7 +450,7 @@ func (w *worker) onCommitted(offsets []client.GroupOffset) {
 			p.committed, p.hasCommitted = max(p.committed, o.Offset), true
 		}
 	}
-	w.inputs.clear()
+	w.inputs.Clear()
 }
 
 // commitPlain commits offsets without a transaction: after all outputs are acknowledged, or before
@@ -485,7 +477,7 @@ func (w *worker) commitPlain(offsets []client.GroupOffset) {
 		}
 		switch {
 		case outcome == history.OK:
-			inputs := slices.Clone(w.inputs.list)
+			inputs := w.inputs.All()
 			w.onCommitted(offsets)
 			if w.cfg.Promise == AtMostOnce {
 				for _, in := range inputs {
@@ -493,7 +485,7 @@ func (w *worker) commitPlain(offsets []client.GroupOffset) {
 				}
 			}
 		case w.cfg.Promise == AtMostOnce: // write no outputs for offsets that may be committed; if they are not, read them again
-			w.inputs.clear()
+			w.inputs.Clear()
 			if outcome == history.Fail {
 				w.seekCommitted()
 			} else {
@@ -506,7 +498,7 @@ func (w *worker) commitPlain(offsets []client.GroupOffset) {
 
 // seekCommitted continues reading at the committed offsets.
 func (w *worker) seekCommitted() {
-	w.inputs.clear()
+	w.inputs.Clear()
 	for i := range w.parts {
 		if p := &w.parts[i]; p.committed >= 0 && p.next != p.committed {
 			w.k.Seek(p.Topic, p.Partition, p.committed)

@@ -11,8 +11,8 @@ import (
 // AbstractApiMessageSerde.
 const frameVersion = 1
 
-// errMalformed is the error for bytes that are not a metadata record.
-var errMalformed = errors.New("malformed metadata record")
+// ErrMalformed is the error for bytes that are not a metadata record.
+var ErrMalformed = errors.New("malformed metadata record")
 
 // Record is one record of the metadata log. The concrete types are the structs of this package.
 // Their fields have the names of Kafka's schemas (metadata/src/main/resources/common/metadata).
@@ -48,7 +48,7 @@ func Decode(b []byte) (Record, error) {
 	r := &reader{Reader: kbin.Reader{Src: b}}
 	frame, key, version := r.Uvarint(), r.Uvarint(), r.Uvarint()
 	if !r.Ok() || frame != frameVersion || key > 32767 || version > 32767 {
-		return nil, errMalformed
+		return nil, ErrMalformed
 	}
 	rec, newest := newRecord(int16(key))
 	if rec == nil || int16(version) > newest {
@@ -59,7 +59,7 @@ func Decode(b []byte) (Record, error) {
 	}
 	rec.readBody(r, int16(version))
 	if r.bad || !r.Ok() || len(r.Src) != 0 {
-		return nil, fmt.Errorf("%w: type %d version %d", errMalformed, key, version)
+		return nil, fmt.Errorf("%w: type %d version %d", ErrMalformed, key, version)
 	}
 	return rec, nil
 }

@@ -1,51 +1,53 @@
-package image
+package image_test
 
 import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
+
+	"trial/engine/kafka/control/image"
 )
 
 // randomImage makes an image from random records that fit.
-func randomImage(t *rapid.T, from *Image, steps int) *Image {
+func randomImage(t *rapid.T, from *image.Image, steps int) *image.Image {
 	im := from
 	for i := range steps {
-		id := UUID{15: byte(rapid.IntRange(1, 4).Draw(t, "topic"))}
+		id := image.UUID{15: byte(rapid.IntRange(1, 4).Draw(t, "topic"))}
 		name := string(rune('a' + id[15]))
-		var rec Record
+		var rec image.Record
 		switch rapid.IntRange(0, 14).Draw(t, "kind") {
 		case 0:
-			rec = &RegisterBroker{BrokerID: rapid.Int32Range(1, 4).Draw(t, "broker"), BrokerEpoch: int64(i), Fenced: rapid.Bool().Draw(t, "fenced")}
+			rec = &image.RegisterBroker{BrokerID: rapid.Int32Range(1, 4).Draw(t, "broker"), BrokerEpoch: int64(i), Fenced: rapid.Bool().Draw(t, "fenced")}
 		case 1:
-			rec = &TopicRecord{Name: name, TopicID: id}
+			rec = &image.TopicRecord{Name: name, TopicID: id}
 		case 2:
-			rec = &RemoveTopic{TopicID: id}
+			rec = &image.RemoveTopic{TopicID: id}
 		case 3:
-			rec = &PartitionRecord{TopicID: id, PartitionID: rapid.Int32Range(0, 2).Draw(t, "partition"), Replicas: []int32{1, 2}, ISR: genInts(t, "isr"),
-				ELR: genInts(t, "elr"), Leader: 1, LeaderEpoch: int32(i), Directories: []UUID{{1}, {2}}}
+			rec = &image.PartitionRecord{TopicID: id, PartitionID: rapid.Int32Range(0, 2).Draw(t, "partition"), Replicas: []int32{1, 2}, ISR: genInts(t, "isr"),
+				ELR: genInts(t, "elr"), Leader: 1, LeaderEpoch: int32(i), Directories: []image.UUID{{1}, {2}}}
 		case 4:
-			rec = &ConfigRecord{ResourceTopic, name, rapid.StringMatching("[xyz]").Draw(t, "key"), genStr(t, "value")}
+			rec = &image.ConfigRecord{image.ResourceTopic, name, rapid.StringMatching("[xyz]").Draw(t, "key"), genStr(t, "value")}
 		case 5:
-			rec = &FeatureLevel{rapid.StringMatching("[fg]").Draw(t, "feature"), rapid.Int16Range(0, 2).Draw(t, "level")}
+			rec = &image.FeatureLevel{rapid.StringMatching("[fg]").Draw(t, "feature"), rapid.Int16Range(0, 2).Draw(t, "level")}
 		case 6:
-			rec = &RegisterController{ControllerID: rapid.Int32Range(1, 3).Draw(t, "controller"), IncarnationID: genUUID(t, "incarnation")}
+			rec = &image.RegisterController{ControllerID: rapid.Int32Range(1, 3).Draw(t, "controller"), IncarnationID: genUUID(t, "incarnation")}
 		case 7:
 			rec = genQuota(t)
 		case 8:
 			rec = genCredential(t)
 		case 9:
-			rec = &RemoveUserCredential{rapid.StringMatching("[uv]").Draw(t, "user"), 1}
+			rec = &image.RemoveUserCredential{rapid.StringMatching("[uv]").Draw(t, "user"), 1}
 		case 10:
-			rec = &AccessControlEntry{ID: id, ResourceType: 2, ResourceName: name, PatternType: 3, Principal: "User:u", Host: "*", Operation: 3, PermissionType: rapid.Int8Range(2, 3).Draw(t, "permission")}
+			rec = &image.AccessControlEntry{ID: id, ResourceType: 2, ResourceName: name, PatternType: 3, Principal: "User:u", Host: "*", Operation: 3, PermissionType: rapid.Int8Range(2, 3).Draw(t, "permission")}
 		case 11:
-			rec = &RemoveAccessControlEntry{ID: id}
+			rec = &image.RemoveAccessControlEntry{ID: id}
 		case 12:
-			rec = &DelegationToken{Owner: "User:u", Requester: "User:v", Renewers: []string{"User:w"}, IssueTimestamp: 1, MaxTimestamp: 9, ExpirationTimestamp: int64(i), TokenID: name}
+			rec = &image.DelegationToken{Owner: "User:u", Requester: "User:v", Renewers: []string{"User:w"}, IssueTimestamp: 1, MaxTimestamp: 9, ExpirationTimestamp: int64(i), TokenID: name}
 		case 13:
-			rec = &RemoveDelegationToken{TokenID: name}
+			rec = &image.RemoveDelegationToken{TokenID: name}
 		default:
-			rec = &ProducerIDs{NextProducerID: int64(1000 * i)}
+			rec = &image.ProducerIDs{NextProducerID: int64(1000 * i)}
 		}
 		if e := im.Edit(); e.Apply(rec, int64(i)) == nil { // otherwise the record does not fit
 			im, _ = e.Done(int64(steps), 1)
@@ -58,15 +60,15 @@ func randomImage(t *rapid.T, from *Image, steps int) *Image {
 // would report.
 func TestADumpRestoresTheImage(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		old := randomImage(t, Empty(), rapid.IntRange(0, 30).Draw(t, "steps"))
+		old := randomImage(t, image.Empty(), rapid.IntRange(0, 30).Draw(t, "steps"))
 		im := randomImage(t, old, rapid.IntRange(0, 30).Draw(t, "more"))
-		e := Empty().Edit()
+		e := image.Empty().Edit()
 		for d := im.Dump(); ; {
 			rec := d.Next()
 			if rec == nil {
 				break
 			}
-			again, err := Decode(Append(nil, rec))
+			again, err := image.Decode(image.Append(nil, rec))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -78,15 +80,15 @@ func TestADumpRestoresTheImage(t *testing.T) {
 		if made.Hash() != im.Hash() || len(made.Topics()) != len(im.Topics()) || len(made.Resources()) != len(im.Resources()) {
 			t.Fatalf("hash %x, want %x", made.Hash(), im.Hash())
 		}
-		if d := Between(im, made); !d.Empty() {
+		if d := image.Between(im, made); !d.Empty() {
 			t.Fatalf("the same image differs: %+v", d)
 		}
-		d := Between(old, im)
+		d := image.Between(old, im)
 		if d.Empty() != (old.Hash() == im.Hash()) {
 			t.Fatalf("hashes %x and %x, but the difference is %+v", old.Hash(), im.Hash(), d)
 		}
 		for _, p := range d.Partitions {
-			was, is := old.TopicByID(UUID(p.ID)).Partition(p.Partition), im.TopicByID(UUID(p.ID)).Partition(p.Partition)
+			was, is := old.TopicByID(image.UUID(p.ID)).Partition(p.Partition), im.TopicByID(image.UUID(p.ID)).Partition(p.Partition)
 			if !cmp.Equal(was, p.Old) || !cmp.Equal(is, p.New) {
 				t.Fatalf("partition %v went from %+v to %+v, but the difference says from %+v to %+v", p.TP, was, is, p.Old, p.New)
 			}

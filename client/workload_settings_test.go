@@ -1,4 +1,4 @@
-package workload
+package client_test
 
 import (
 	"reflect"
@@ -6,30 +6,34 @@ import (
 	"testing"
 
 	"trial/checks/history"
+	"trial/client/workload"
 )
 
 // Every field of a Config belongs to the settings of a role, and has the value that the plan gives.
 func TestRolesHaveAllSettings(t *testing.T) {
 	read := map[string]bool{"Role": true}
-	for role := Setup; role <= lastRole; role++ {
-		cfg := Default(role)
+	for role := workload.Setup; ; role++ {
+		if _, err := workload.ParseRole(role.String()); err != nil {
+			break
+		}
+		cfg := workload.Default(role)
 		for _, f := range cfg.Fields() {
 			*f.Value = 1
 		}
-		p := New(&Run{History: &history.History{}}, cfg).(*program)
-		collect(t, reflect.ValueOf(p.common), read)
-		if own := reflect.ValueOf(p.role).Elem().FieldByName("cfg"); own.IsValid() {
-			collect(t, own, read)
+		p := reflect.ValueOf(workload.New(&workload.Run{History: &history.History{}}, cfg)).Elem()
+		collectSettings(t, p.FieldByName("common"), read)
+		if own := p.FieldByName("role").Elem().Elem().FieldByName("cfg"); own.IsValid() {
+			collectSettings(t, own, read)
 		}
 	}
-	for _, f := range reflect.VisibleFields(reflect.TypeFor[Config]()) {
+	for _, f := range reflect.VisibleFields(reflect.TypeFor[workload.Config]()) {
 		if !read[f.Name] {
 			t.Errorf("no role has the setting %s", f.Name)
 		}
 	}
 }
 
-func collect(t *testing.T, settings reflect.Value, read map[string]bool) {
+func collectSettings(t *testing.T, settings reflect.Value, read map[string]bool) {
 	for _, f := range reflect.VisibleFields(settings.Type()) {
 		if f.Anonymous {
 			continue
@@ -51,15 +55,15 @@ func TestSettingsOfStoredPlansKeepTheirNames(t *testing.T) {
 		"delivery.ms first.together first.sequence headers session.ms fetch.wait.ms fetch.bytes partition.bytes max.poll committed rack " +
 		"every.ms by.time reuse voters upkeep throttle internal configs anew promise input output group group.session.ms max.poll.ms assignor static notes keep.ms old " +
 		"txn.id txn.timeout.ms aborts accounts give.up.ms request.ms retry.ms reconnect.ms metadata.age.ms"
-	for role := Setup; role <= Dumper; role++ {
+	for role := workload.Setup; role <= workload.Dumper; role++ {
 		line := role.String() + " " + strings.ReplaceAll(names, " ", "=77 ") + "=77 codec=zstd protocol=consumer"
-		if c, err := Parse(line); err != nil || c.String() != line {
+		if c, err := workload.Parse(line); err != nil || c.String() != line {
 			t.Errorf("%q is printed as %q, %v", line, c.String(), err)
 		}
 	}
-	want := Config{Role: Keeper, Topics: 1, Partitions: 1, Replicas: 3, MinISR: 2, Rate: 10, RecordBytes: 100, Acks: -1, Idempotent: 1,
+	want := workload.Config{Role: workload.Keeper, Topics: 1, Partitions: 1, Replicas: 3, MinISR: 2, Rate: 10, RecordBytes: 100, Acks: -1, Idempotent: 1,
 		MaxInFlight: 5, LingerMs: -1, MaxOutstanding: 1000, EveryMs: 500, GiveUpMs: 60_000}
-	if got := Default(Keeper); got != want {
+	if got := workload.Default(workload.Keeper); got != want {
 		t.Errorf("the defaults are %+v", got)
 	}
 }

@@ -1,4 +1,4 @@
-package client_test
+package cluster_test
 
 import (
 	"fmt"
@@ -12,10 +12,11 @@ import (
 	"trial/sim"
 	"trial/sim/testhost"
 	"trial/sim/testkit/sweep"
+	"trial/sim/testkit/tally"
 )
 
-// simulated is a simulation with three real brokers and a set of clients.
-type simulated struct {
+// clientCluster is a simulation with three real brokers and a set of clients.
+type clientCluster struct {
 	t        *testing.T
 	w        *testhost.World
 	run      *workload.Run
@@ -24,12 +25,12 @@ type simulated struct {
 	dumper   engine.NodeID
 }
 
-func newSimulated(t *testing.T, seed uint64, lines ...string) *simulated {
-	return newSimulatedWith(t, seed, func(*kafka.Config) {}, lines...)
+func newClientCluster(t *testing.T, seed uint64, lines ...string) *clientCluster {
+	return newClientClusterWith(t, seed, func(*kafka.Config) {}, lines...)
 }
 
-func newSimulatedWith(t *testing.T, seed uint64, change func(cfg *kafka.Config), lines ...string) *simulated {
-	s := &simulated{t: t, run: &workload.Run{History: &history.History{}}, programs: map[engine.NodeID]workload.Program{}}
+func newClientClusterWith(t *testing.T, seed uint64, change func(cfg *kafka.Config), lines ...string) *clientCluster {
+	s := &clientCluster{t: t, run: &workload.Run{History: &history.History{}}, programs: map[engine.NodeID]workload.Program{}}
 	opt := testhost.Realistic(seed)
 	for i := 1; i <= 3; i++ {
 		cfg := kafka.Config{NodeID: int32(i), ClusterID: "AAAAAAAAAAAAAAAAAAAAAQ",
@@ -46,7 +47,11 @@ func newSimulatedWith(t *testing.T, seed uint64, change func(cfg *kafka.Config),
 		})
 	}
 	for i, line := range lines {
-		id, cfg := engine.NodeID(101+i), parse(t, line)
+		id := engine.NodeID(101 + i)
+		cfg, err := workload.Parse(line)
+		if err != nil {
+			t.Fatal(err)
+		}
 		opt.Nodes = append(opt.Nodes, sim.NodeSpec{ID: id, Factory: func() engine.Program {
 			s.programs[id] = workload.New(s.run, cfg)
 			return s.programs[id]
@@ -66,12 +71,12 @@ func newSimulatedWith(t *testing.T, seed uint64, change func(cfg *kafka.Config),
 	return s
 }
 
-func (s *simulated) until(what string, limit clock.Instant, ok func() bool) {
+func (s *clientCluster) until(what string, limit clock.Instant, ok func() bool) {
 	s.t.Helper()
 	s.w.Until(what, limit.Sub(s.w.Now()), ok)
 }
 
-func (s *simulated) finished() bool {
+func (s *clientCluster) finished() bool {
 	for _, id := range s.clients {
 		if !s.programs[id].Finished() {
 			return false
@@ -85,7 +90,7 @@ func (s *simulated) finished() bool {
 func TestWorkloadAgainstTheRealBrokers(t *testing.T) {
 	for _, seed := range sweep.Seeds(t, 1, 1) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			a, b := clusterRun(t, seed), clusterRun(t, seed)
+			a, b := runClientWorkload(t, seed), runClientWorkload(t, seed)
 			if a != b {
 				t.Errorf("one seed, two runs: %x and %x", a, b)
 			}
@@ -93,9 +98,9 @@ func TestWorkloadAgainstTheRealBrokers(t *testing.T) {
 	}
 }
 
-func clusterRun(t *testing.T, seed uint64) uint64 {
+func runClientWorkload(t *testing.T, seed uint64) uint64 {
 	const common = " topics=2 partitions=2 until.ms=30000 request.ms=2000"
-	s := newSimulated(t, seed,
+	s := newClientCluster(t, seed,
 		"setup"+common,
 		"producer rate=40"+common,
 		"producer rate=30 linger.ms=0 max.in.flight=3 spread=3 keys=9"+common,
@@ -123,24 +128,24 @@ func clusterRun(t *testing.T, seed uint64) uint64 {
 	s.w.Start(s.dumper)
 	s.until("dump", clock.Instant(6*clock.Minute), func() bool { p := s.programs[s.dumper]; return p != nil && p.Finished() })
 
-	got := count(s.run.History)
-	if len(got.bad) > 0 {
-		t.Fatalf("bad: %v", got.bad)
+	got := tally.Count(s.run.History)
+	if len(got.Bad) > 0 {
+		t.Fatalf("bad: %v", got.Bad)
 	}
-	for _, end := range got.ends {
+	for _, end := range got.Ends {
 		t.Logf("dump %s", end)
 	}
-	if len(got.ends) != 4 || got.dumped < got.ok/2 {
-		t.Errorf("the dump is not whole: %v, %d records", got.ends, got.dumped)
+	if len(got.Ends) != 4 || got.Dumped < got.OK/2 {
+		t.Errorf("the dump is not whole: %v, %d records", got.Ends, got.Dumped)
 	}
-	if sweep.Fixed() && (got.ok < 1500 || got.kinds[history.Delivered] < 1500 || got.kinds[history.ListDone] < 20 || got.kinds[history.AdminDone] < 10) {
-		t.Errorf("too little happened: %d acknowledged, %d failed, %d unknown, %v", got.ok, got.fail, got.info, got.kinds)
+	if sweep.Fixed() && (got.OK < 1500 || got.Kinds[history.Delivered] < 1500 || got.Kinds[history.ListDone] < 20 || got.Kinds[history.AdminDone] < 10) {
+		t.Errorf("too little happened: %d acknowledged, %d failed, %d unknown, %v", got.OK, got.Fail, got.Info, got.Kinds)
 	}
 	checkAcksAll(t, s.run.History, got)
 	return s.w.Hash()
 }
 
-func (s *simulated) injectFault(victim engine.NodeID, kind int64) {
+func (s *clientCluster) injectFault(victim engine.NodeID, kind int64) {
 	others := []engine.NodeID{}
 	last := engine.NodeID(101 + len(s.clients)) // the dumper, which does the final read
 	for n := engine.NodeID(1); n <= last; n++ {
@@ -160,18 +165,18 @@ func (s *simulated) injectFault(victim engine.NodeID, kind int64) {
 	}
 }
 
-// checkAcksAll is checkFinalRead for runs in which acks=all loses no record.
-func checkAcksAll(t *testing.T, h *history.History, got tally) {
+// checkAcksAll compares the final read with the outcomes of the sends, for runs in which acks=all loses no record.
+func checkAcksAll(t *testing.T, h *history.History, got tally.Tally) {
 	t.Helper()
 	for _, e := range h.Events {
 		if e.Kind != history.SendInvoked {
 			continue
 		}
-		n := got.dump[e.Record]
+		n := got.Dump[e.Record]
 		switch {
-		case e.Acks == -1 && got.outcome[e.Record] == history.OK && n == 0:
+		case e.Acks == -1 && got.Outcome[e.Record] == history.OK && n == 0:
 			t.Fatalf("record %x acknowledged and lost", e.Record)
-		case got.outcome[e.Record] == history.Fail && n > 0:
+		case got.Outcome[e.Record] == history.Fail && n > 0:
 			t.Fatalf("record %x refused and there", e.Record)
 		case e.Idempotent && n > 1:
 			t.Fatalf("record %x of an idempotent producer is there %d times", e.Record, n)

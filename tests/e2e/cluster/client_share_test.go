@@ -1,4 +1,4 @@
-package client_test
+package cluster_test
 
 import (
 	"errors"
@@ -21,7 +21,7 @@ const shareLock = 5 * clock.Second
 
 // queue is a cluster whose topic t has one partition with the records of some clients.
 type queue struct {
-	*simulated
+	*clientCluster
 	consumers int
 }
 
@@ -29,7 +29,7 @@ type queue struct {
 const queueHost = engine.NodeID(101)
 
 func newQueue(t *testing.T, clients ...string) *queue {
-	s := newSimulatedWith(t, 1, func(cfg *kafka.Config) {
+	s := newClientClusterWith(t, 1, func(cfg *kafka.Config) {
 		for key, value := range map[string]string{
 			configs.ShareFromEarliest: "true", "offsets.topic.num.partitions": "1", "transaction.state.log.num.partitions": "1",
 			"share.coordinator.state.topic.num.partitions": "1", "group.share.min.record.lock.duration.ms": "1000",
@@ -39,7 +39,7 @@ func newQueue(t *testing.T, clients ...string) *queue {
 		}
 	}, append([]string{"lister start.ms=100000000", "setup"}, clients...)...)
 	s.w.Run(8 * clock.Second)
-	return &queue{simulated: s}
+	return &queue{clientCluster: s}
 }
 
 func TestAShareConsumerReadsCompressedBatches(t *testing.T) {

@@ -1,21 +1,23 @@
-package workload
+package client_test
 
 import (
 	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kversion"
+
+	"trial/client/workload"
 )
 
 func TestVersionsAreThoseOfTheReleases(t *testing.T) {
 	for i, known := range []*kversion.Versions{kversion.V2_1_0(), kversion.V2_5_0(), kversion.V3_0_0(), kversion.V3_6_0(), kversion.V3_9_0()} {
-		limits := withRelease(nil, Releases[i])
-		if len(limits) != len(releaseVersions) {
-			t.Fatalf("release %d has %d limits", Releases[i], len(limits))
+		limits := workload.VersionsOf(workload.Releases[i])
+		if len(limits) != 17 { // from Produce to TxnOffsetCommit
+			t.Fatalf("release %d has %d limits", workload.Releases[i], len(limits))
 		}
 		for _, l := range limits {
 			if want, _ := known.LookupMaxKeyVersion(l.Key); l.Max != want {
-				t.Errorf("release %d, API key %d: version %d, want %d", Releases[i], l.Key, l.Max, want)
+				t.Errorf("release %d, API key %d: version %d, want %d", workload.Releases[i], l.Key, l.Max, want)
 			}
 		}
 	}
@@ -34,7 +36,7 @@ func TestAReleaseMustSupportTheOtherSettings(t *testing.T) {
 		"worker pattern=1":                    "needs protocol=consumer",
 		"worker pattern=1 protocol=consumer":  "",
 	} {
-		c, err := Parse(text)
+		c, err := workload.Parse(text)
 		if err != nil {
 			t.Fatal(err)
 		}

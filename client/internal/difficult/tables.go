@@ -1,21 +1,20 @@
-package workload
+package difficult
 
 import (
 	"encoding/hex"
 	"slices"
 	"strings"
 
-	"trial/internal/data/xslices"
 	"trial/internal/kafka/record"
 	"trial/internal/must"
 )
 
-// shortKeys is the number of difficultKeys with at most 30 bytes, which come first.
-const shortKeys = 14
+// ShortKeys is the number of Keys with at most 30 bytes, which come first.
+const ShortKeys = 14
 
-// difficultKeys are keys that a broker, a cleaner or a client could confuse with others. Producers of a
+// Keys are keys that a broker, a cleaner or a client could confuse with others. Producers of a
 // run use the same keys in all topics.
-var difficultKeys = slices.Concat([][]byte{
+var Keys = slices.Concat([][]byte{
 	{},
 	{0},
 	{0, 0, 0, 0}, // the control records: abort, commit, and so on (ControlRecordType)
@@ -32,14 +31,14 @@ var difficultKeys = slices.Concat([][]byte{
 	[]byte("\xff\xfe\xc0\x80"),                            // not UTF-8
 	[]byte(strings.Repeat("k", 127)),                      // longest record length with one byte
 	[]byte(strings.Repeat("k", 1_100)),                    // longer than index.interval.bytes of some topics
-}, equalMurmur, equalMD5)
+}, EqualMurmur, EqualMD5)
 
-// equalMurmur are keys with the same murmur2 hash. The partitioner sends them to one partition.
-var equalMurmur = [][]byte{[]byte("order-00"), []byte("abrittae"), []byte("abxu3wp8")}
+// EqualMurmur are keys with the same murmur2 hash. The partitioner sends them to one partition.
+var EqualMurmur = [][]byte{[]byte("order-00"), []byte("abrittae"), []byte("abxu3wp8")}
 
-// equalMD5 are two keys with the same MD5 (X. Wang and others, 2004). The cleaner identifies a key by its
+// EqualMD5 are two keys with the same MD5 (X. Wang and others, 2004). The cleaner identifies a key by its
 // MD5 (SkimpyOffsetMap), so for it they are one key.
-var equalMD5 = func() [][]byte {
+var EqualMD5 = func() [][]byte {
 	a, err := hex.DecodeString("d131dd02c5e6eec4693d9a0698aff95c2fcab58712467eab4004583eb8fb7f8955ad340609f4b30283e488832571415a085125e8f7cdc99fd91dbdf280373c5b" +
 		"d8823e3156348f5bae6dacd436c919c6dd53e2b487da03fd02396306d248cda0e99f33420f577ee8ce54b67080a80d1ec69821bcb6a8839396f9652b6ff72a70")
 	must.Hold(err == nil, "workload: %v", err)
@@ -50,17 +49,9 @@ var equalMD5 = func() [][]byte {
 	return [][]byte{a, b}
 }()
 
-// DifficultKeyList returns the keys of DifficultKeys.
-func DifficultKeyList() [][]byte { return copies(difficultKeys) }
-
-// DifficultValueList returns the values of DifficultValues.
-func DifficultValueList() [][]byte { return copies(difficultValues) }
-
-func copies(list [][]byte) [][]byte { return xslices.Map(list, slices.Clone) }
-
-// difficultValues are values that look like something else. nil is null: a tombstone if the record has a
+// Values are values that look like something else. nil is null: a tombstone if the record has a
 // key.
-var difficultValues = [][]byte{
+var Values = [][]byte{
 	nil,
 	{},
 	{0},

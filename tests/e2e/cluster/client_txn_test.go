@@ -1,4 +1,4 @@
-package client_test
+package cluster_test
 
 import (
 	"fmt"
@@ -20,14 +20,14 @@ func TestTransactionsAgainstTheRealBrokers(t *testing.T) {
 	}
 	for _, seed := range sweep.Seeds(t, 0, 1) {
 		for _, version := range versions {
-			t.Run(fmt.Sprintf("%d, transaction.version %d", seed, version), func(t *testing.T) { transactions(t, seed, version) })
+			t.Run(fmt.Sprintf("%d, transaction.version %d", seed, version), func(t *testing.T) { runTransactors(t, seed, version) })
 		}
 	}
 }
 
-func transactions(t *testing.T, seed uint64, version int16) {
+func runTransactors(t *testing.T, seed uint64, version int16) {
 	const common = " topics=2 partitions=2 until.ms=40000 request.ms=2000"
-	s := newSimulatedWith(t, seed, func(cfg *kafka.Config) {
+	s := newClientClusterWith(t, seed, func(cfg *kafka.Config) {
 		cfg.Features = map[string]int16{"transaction.version": version}
 		cfg.Settings["transaction.state.log.num.partitions"] = "3"
 		cfg.Settings["transaction.abort.timed.out.transaction.cleanup.interval.ms"] = "1000"

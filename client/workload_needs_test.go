@@ -1,9 +1,11 @@
-package workload
+package client_test
 
 import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"trial/client/workload"
 )
 
 func TestNeedsAndTheirDrops(t *testing.T) {
@@ -21,7 +23,7 @@ func TestNeedsAndTheirDrops(t *testing.T) {
 		"worker rack=1 promise=2 static=1":   "2.4 2.5 3.2",
 		"worker protocol=consumer pattern=1": "4.0",
 	} {
-		c, err := Parse(line)
+		c, err := workload.Parse(line)
 		if err != nil {
 			t.Fatal(err)
 		}
