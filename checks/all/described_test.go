@@ -1,4 +1,4 @@
-package all
+package all_test
 
 import (
 	"slices"
@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"trial/checks"
+	"trial/checks/all"
 	"trial/checks/history"
 	"trial/checks/internal/histest"
 	"trial/clock"
@@ -16,7 +17,7 @@ import (
 
 // Each history violates a guarantee on Kafka, except where kafka is "".
 func TestADescribedEngineFailsOnlyByGuarantees(t *testing.T) {
-	a, b, all := histest.ID(1, 1), histest.ID(1, 2), histest.All
+	a, b, acksAll := histest.ID(1, 1), histest.ID(1, 2), histest.All
 	at := histest.At
 	// member adds the assignment of the partition, which the client has asked for just before.
 	member := func(h *histest.H, client, generation, session int32) {
@@ -35,50 +36,50 @@ func TestADescribedEngineFailsOnlyByGuarantees(t *testing.T) {
 		events                 func(h *histest.H)
 	}{
 		{"a gap", "L3", "D1", func(h *histest.H) {
-			h.Sent(a, all, 0)
-			h.Sent(b, all, 2)
+			h.Sent(a, acksAll, 0)
+			h.Sent(b, acksAll, 2)
 			h.Dump(at(a, 0), histest.Slot{}, at(b, 0))
 		}},
 		{"a loss behind a gap", "L3", "D1 L3", func(h *histest.H) {
-			h.Sent(a, all, 0)
-			h.Sent(b, all, 2)
+			h.Sent(a, acksAll, 0)
+			h.Sent(b, acksAll, 2)
 			h.Dump(at(a, 0), histest.Slot{})
 		}},
 		{"an acknowledgement with a wrong offset", "L3", "L1", func(h *histest.H) {
-			h.Sent(a, all, 0)
-			h.Sent(b, all, 0)
+			h.Sent(a, acksAll, 0)
+			h.Sent(b, acksAll, 0)
 			h.Dump(at(a, 0), at(b, 0))
 		}},
 		{"a wrong offset of a record that is deleted later", "L2", "L1 L8", func(h *histest.H) {
-			h.Sent(a, all, 0)
-			h.Sent(b, all, 0)
+			h.Sent(a, acksAll, 0)
+			h.Sent(b, acksAll, 0)
 			h.Deliver(1, 0, a, 0)
 			h.Deliver(1, 1, b, 0)
-			h.Sent(histest.ID(1, 3), all, 2)
+			h.Sent(histest.ID(1, 3), acksAll, 2)
 			h.Dump(histest.Slot{}, histest.Slot{}, at(histest.ID(1, 3), 0))
 		}},
 		{"a wrong offset, and a loss", "L3", "L1 L3", func(h *histest.H) {
-			h.Sent(a, all, 0)
-			h.Sent(b, all, 0)
-			h.Sent(histest.ID(1, 3), all, 0)
+			h.Sent(a, acksAll, 0)
+			h.Sent(b, acksAll, 0)
+			h.Sent(histest.ID(1, 3), acksAll, 0)
 			h.Dump(at(a, 0), at(b, 0))
 		}},
 		{"a wrong offset, and a loss after a delivery", "L2", "L1 L7", func(h *histest.H) {
-			h.Sent(a, all, 0)
-			h.Sent(b, all, 0)
-			h.Sent(histest.ID(1, 3), all, 0)
+			h.Sent(a, acksAll, 0)
+			h.Sent(b, acksAll, 0)
+			h.Sent(histest.ID(1, 3), acksAll, 0)
 			h.Deliver(1, 2, histest.ID(1, 3), 0)
 			h.Dump(at(a, 0), at(b, 0))
 		}},
 		{"a wrong offset, also with acks=1", "L10", "L1", func(h *histest.H) {
-			h.Sent(a, all, 0)
-			h.Sent(b, all, 0)
+			h.Sent(a, acksAll, 0)
+			h.Sent(b, acksAll, 0)
 			h.Sent(histest.ID(2, 1), histest.One, 0)
 			h.Dump(at(a, 0), at(b, 0), at(histest.ID(2, 1), 0))
 		}},
 		{"a delivery with a wrong offset", "L2", "L1", func(h *histest.H) {
-			h.Sent(a, all, 0)
-			h.Sent(b, all, 1)
+			h.Sent(a, acksAll, 0)
+			h.Sent(b, acksAll, 1)
 			h.Deliver(1, 0, b, 0)
 			h.Dump(at(a, 0), at(b, 0))
 		}},
@@ -93,31 +94,31 @@ func TestADescribedEngineFailsOnlyByGuarantees(t *testing.T) {
 			h.Process(1, 0, 0)
 		}},
 		{"a corrupt value in the final log", "L3", "L9", func(h *histest.H) {
-			h.Sent(a, all, 0)
+			h.Sent(a, acksAll, 0)
 			dumpCorrupt(h)
 		}},
 		{"a corrupt value, and a loss", "L3", "L3 L9", func(h *histest.H) {
-			h.Sent(a, all, 0)
-			h.Sent(b, all, 1)
+			h.Sent(a, acksAll, 0)
+			h.Sent(b, acksAll, 1)
 			dumpCorrupt(h)
 		}},
 		{"a wrong earliest offset", "L3", "L8", func(h *histest.H) {
-			h.Sent(a, all, 0)
-			h.Sent(b, all, 1)
+			h.Sent(a, acksAll, 0)
+			h.Sent(b, acksAll, 1)
 			h.Dump(histest.Slot{}, at(b, 0))
 		}},
 		{"a wrong earliest offset for a moment", "", "L8", func(h *histest.H) {
-			h.Sent(a, all, 0)
+			h.Sent(a, acksAll, 0)
 			h.Told(h.Query(-2, false), 1, -1)
 			h.Dump(at(a, 0))
 		}},
 		{"epochs of the current leader", "L1", "D2", func(h *histest.H) {
-			h.Sent(a, all, 0)
+			h.Sent(a, acksAll, 0)
 			h.Deliver(1, 0, a, 1)
 			h.Dump(at(a, 2))
 		}},
 		{"a low latest offset of an unknown leader", "LIN", "D3", func(h *histest.H) {
-			h.Sent(a, all, 0)
+			h.Sent(a, acksAll, 0)
 			h.Latest(0, 0)
 			h.Dump(at(a, 0))
 		}},
@@ -162,7 +163,7 @@ func TestADescribedEngineFailsOnlyByGuarantees(t *testing.T) {
 		h := histest.New()
 		c.events(h)
 		violated := func(described bool) []string {
-			found := CheckHistory(&h.History, checks.Allowances{Described: described}).Violations
+			found := all.CheckHistory(&h.History, checks.Allowances{Described: described}).Violations
 			return xslices.Union(xslices.Map(found, func(v checks.Violation) string { return v.Rule }))
 		}
 		if got := violated(false); c.kafka != "" && !slices.Contains(got, c.kafka) {
@@ -175,13 +176,16 @@ func TestADescribedEngineFailsOnlyByGuarantees(t *testing.T) {
 }
 
 func TestOnlyAnErrorOfTheRequestIsACertainRefusal(t *testing.T) {
-	for err, want := range map[*kerr.Error]history.Outcome{
-		kerr.CorruptMessage: history.Info, kerr.NotEnoughReplicas: history.Fail, kerr.UnknownServerError: history.Info, kerr.ProducerFenced: history.Fail,
+	for err, certain := range map[*kerr.Error]bool{
+		kerr.CorruptMessage: false, kerr.NotEnoughReplicas: true, kerr.UnknownServerError: false, kerr.ProducerFenced: true,
 	} {
-		e := history.Event{Kind: history.SendDone, Outcome: history.Fail, Err: err.Code}
-		doubtRefusal(&e)
-		if e.Outcome != want {
-			t.Errorf("%s: outcome %d, want %d", err.Message, e.Outcome, want)
+		s, refused := newScene(), histest.ID(1, 3)
+		s.p.FromOutside(all.Outside{Described: true})
+		s.h.Done(s.h.Send(refused, histest.All), history.Fail, -1)
+		s.h.Events[len(s.h.Events)-1].Err = err.Code
+		s.h.Dump(histest.At(histest.ID(1, 1), 0), histest.At(histest.ID(1, 2), 0), histest.At(refused, 0))
+		if got := rules(t, s.end()); slices.Contains(got, "L5") != certain {
+			t.Errorf("a record is in the log after %s: broken rules %v", err.Message, got)
 		}
 	}
 }
@@ -193,7 +197,7 @@ func TestALowLatestOffsetFailsUnlessItsLeaderMayBeDeposed(t *testing.T) {
 	h.Dump(histest.At(id, 0))
 	for next, want := range map[int32]bool{1: true, 2: false} {
 		known := checks.KnownPartition{Epochs: []checks.LeaderEpoch{{Leader: 1}, {Epoch: 1, Leader: next}}}
-		found := CheckHistory(&h.History, checks.Allowances{Described: true, Partitions: map[checks.Part]checks.KnownPartition{histest.Part: known}}).Violations
+		found := all.CheckHistory(&h.History, checks.Allowances{Described: true, Partitions: map[checks.Part]checks.KnownPartition{histest.Part: known}}).Violations
 		if slices.ContainsFunc(found, func(v checks.Violation) bool { return v.Rule == "L8" }) != want {
 			t.Errorf("with the next leader %d: %v", next, found)
 		}

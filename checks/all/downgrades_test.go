@@ -1,9 +1,8 @@
-package all
+package all_test
 
 import (
 	"testing"
 
-	"trial/checks"
 	"trial/engine"
 	"trial/engine/kafka/view"
 )
@@ -22,9 +21,9 @@ func TestOnlyAFailoverAfterADowngradeLosesItsRebalance(t *testing.T) {
 		{"a failover after the rebalance", []engine.Fact{consumer, load, rebalance, load}, false},
 		{"a later rebalance", []engine.Fact{consumer, load, load, rebalance}, false},
 	} {
-		p := New(checks.Config{})
+		p := newPanel()
 		for _, f := range c.facts {
-			p.downgrades.onFact(1, f)
+			p.OnFact(1, 1, 1, f)
 		}
 		if got := p.LostRebalance("g"); got != c.lost {
 			t.Errorf("%s: lost is %v", c.name, got)

@@ -1,4 +1,4 @@
-package all
+package all_test
 
 import (
 	"testing"
@@ -7,12 +7,12 @@ import (
 )
 
 func TestAClientMayKnowOnlyTheBrokersThatWereUnfencedTogether(t *testing.T) {
-	p := &Panel{}
+	p := newPanel()
 	for i, b := range []view.BrokerRegistered{{ID: 1}, {ID: 2}, {ID: 3}, {ID: 1, Fenced: true}, {ID: 2, Fenced: true}, {ID: 2}, {ID: 1}} {
 		b.Offset = int64(i + 1)
-		p.listed.onFact(b)
+		p.OnFact(1, 1, 1, b)
 	}
-	p.listed.onFact(view.BrokerRegistered{Offset: 4, ID: 3, Fenced: true}) // a broker replays the log
+	p.OnFact(1, 1, 1, view.BrokerRegistered{Offset: 4, ID: 3, Fenced: true}) // a broker replays the log
 	for id, want := range map[int32]bool{1: false, 2: false, 3: true} {
 		if got := p.ListedOnly([]int32{id}); got != want {
 			t.Errorf("ListedOnly(%d) = %v", id, got)

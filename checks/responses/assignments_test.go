@@ -1,4 +1,4 @@
-package responses
+package responses_test
 
 import (
 	"fmt"
@@ -6,11 +6,22 @@ import (
 	"strings"
 	"testing"
 
+	"trial/checks/responses"
 	"trial/engine/kafka/group/assign"
 	"trial/engine/kafka/view"
 	"trial/internal/data/xslices"
 	"trial/sim/testkit/sweep"
 )
+
+// flawOf returns why an assignment violates rule G13, or "".
+func flawOf(f *view.GroupTargetAssigned) string {
+	c := responses.New(responses.Config{Nodes: 1})
+	c.OnFact(0, 1, *f)
+	if found := c.Findings().Violations(); len(found) > 0 {
+		return found[0].Reason
+	}
+	return ""
+}
 
 func TestFlawsOfAssignments(t *testing.T) {
 	parts := func(digits string) []view.TP {
@@ -36,7 +47,7 @@ func TestFlawsOfAssignments(t *testing.T) {
 			before, after, _ := strings.Cut(m, ">")
 			f.Members = append(f.Members, view.AssignedMember{Topics: []string{"t"}, Offered: parts("0123"), Before: parts(before), After: parts(after)})
 		}
-		if got := assignmentFlaw(f); (got == nil) != (c.want == "") || !strings.Contains(got.String(), c.want) {
+		if got := flawOf(f); (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s %s: got %q, want %q", c.assignor, c.members, got, c.want)
 		}
 	}
@@ -81,8 +92,8 @@ func TestTheAssignorsKeepTheirPromises(t *testing.T) {
 				}
 				f.Members = append(f.Members, to)
 			}
-			if flaw := assignmentFlaw(f); flaw != nil {
-				t.Fatalf("round %d: %s %s", round, f.Assignor, flaw)
+			if flaw := flawOf(f); flaw != "" {
+				t.Fatalf("round %d: %s", round, flaw)
 			}
 		}
 	}

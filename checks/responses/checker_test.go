@@ -1,4 +1,4 @@
-package responses
+package responses_test
 
 import (
 	"slices"
@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks"
+	"trial/checks/responses"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/image"
@@ -19,14 +20,18 @@ import (
 
 // bench is one broker with the topic t, whose log has the offsets from 5 to 9.
 type bench struct {
-	*Checker
+	*responses.Checker
 	now   clock.Instant
 	conns engine.ConnID
 	image *image.Image
 
-	refuses  bool
-	verifies bool // the sequence number 0 of a new transaction
+	static     map[string]string
+	lostGroups bool
+	refuses    bool
+	verifies   bool // the sequence number 0 of a new transaction
 }
+
+const compressionType = "compression.type"
 
 var tp = view.TP{Topic: "t", ID: [16]byte{1}}
 
@@ -57,12 +62,13 @@ func (b *bench) LowestVerified(int32, view.TP, int64) (int32, bool) { return 0, 
 func (b *bench) Refuses(int32) bool { return b.refuses }
 
 func newBench(own bool) *bench {
-	b := &bench{now: clock.Instant(10 * clock.Second), image: image.Empty()}
-	cfg := Config{Nodes: 1, Settings: []map[string]string{{}}, ClientName: func(int32) string { return "c1" }}
+	b := &bench{now: clock.Instant(10 * clock.Second), image: image.Empty(), static: map[string]string{}}
+	cfg := responses.Config{Nodes: 1, Settings: []map[string]string{b.static}, ClientName: func(int32) string { return "c1" }}
+	cfg.LostGroups = func() bool { return b.lostGroups }
 	if own {
 		cfg.State = b
 	}
-	b.Checker = New(cfg)
+	b.Checker = responses.New(cfg)
 	b.apply(&image.TopicRecord{Name: "t", TopicID: tp.ID})
 	b.apply(&image.PartitionRecord{TopicID: tp.ID, Replicas: []int32{1}, ISR: []int32{1}, Leader: 1})
 	return b
@@ -85,7 +91,7 @@ func (b *bench) set(name, value string) {
 // send passes a request on a new connection, and returns the function that answers it.
 func (b *bench) send(req kmsg.Request) func(kmsg.Response) {
 	b.conns++
-	f := Frame{At: b.now, Node: 1, Incarnation: 1, Conn: b.conns, Data: wire.AppendRequest(nil, req, 1, nil)}
+	f := responses.Frame{At: b.now, Node: 1, Incarnation: 1, Conn: b.conns, Data: wire.AppendRequest(nil, req, 1, nil)}
 	b.OnRequest(&f)
 	return func(resp kmsg.Response) {
 		resp.SetVersion(req.GetVersion())
@@ -179,8 +185,8 @@ func (b *bench) fetch(offset int64, code int16) {
 }
 
 func (b *bench) create(topic, codec string, code int16) {
-	t := newTopic{Topic: topic, NumPartitions: 1, ReplicationFactor: 1, Configs: []kmsg.CreateTopicsRequestTopicConfig{{Name: compressionType, Value: &codec}}}
-	b.send(&kmsg.CreateTopicsRequest{Version: 4, Topics: []newTopic{t}})(&kmsg.CreateTopicsResponse{Topics: []kmsg.CreateTopicsResponseTopic{{Topic: topic, ErrorCode: code}}})
+	t := kmsg.CreateTopicsRequestTopic{Topic: topic, NumPartitions: 1, ReplicationFactor: 1, Configs: []kmsg.CreateTopicsRequestTopicConfig{{Name: compressionType, Value: &codec}}}
+	b.send(&kmsg.CreateTopicsRequest{Version: 4, Topics: []kmsg.CreateTopicsRequestTopic{t}})(&kmsg.CreateTopicsResponse{Topics: []kmsg.CreateTopicsResponseTopic{{Topic: topic, ErrorCode: code}}})
 }
 
 func (b *bench) showISR(isr ...int32) {
@@ -305,15 +311,13 @@ func TestResponses(t *testing.T) {
 // A cause reads the request, so it must fit each API of its row. Another engine may send any error for any request.
 func TestEveryCauseReadsItsRequests(t *testing.T) {
 	for key := range kmsg.Key(kmsg.MaxKey + 1) {
-		for _, c := range causes {
-			if c.apis != nil && !slices.Contains(c.apis, key) || key.Request() == nil {
-				continue
+		if key.Request() == nil {
+			continue
+		}
+		for _, c := range newBench(true).Causes(1, key.Request()) {
+			if c.Ignored {
+				t.Errorf("the row for %s of %s is never used", c.Err.Message, key.Name())
 			}
-			if retriable(c.err.Code) || c.apis != nil && !judged(key) {
-				t.Errorf("the row for %s of %s is never used", c.err.Message, key.Name())
-			}
-			b := newBench(true)
-			c.holds(&refusal{exchange: &exchange{Checker: b.Checker, key: key, node: 1, from: b.image.Offset(), decoded: key.Request(), resp: key.Response()}})
 		}
 	}
 }

@@ -1,15 +1,21 @@
-package responses
+package responses_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
 )
 
+// mostEarlyFetches is how many early responses in a row rule R6 accepts.
+const mostEarlyFetches = 5
+
 func TestAnEmptyFetchWaits(t *testing.T) {
+	const awaited = "topic changes are awaited" // only Trial's engine has that config
 	type request = kmsg.FetchRequest
 	type response = kmsg.FetchResponse
 	part := func(r *response) *kmsg.FetchResponseTopicPartition { return &r.Topics[0].Partitions[0] }
@@ -19,8 +25,8 @@ func TestAnEmptyFetchWaits(t *testing.T) {
 	}{
 		"no reason":    {func(*bench, int64, *request, *response) {}, true},
 		"to a replica": {func(_ *bench, _ int64, q *request, _ *response) { q.ReplicaID = 2 }, true},
-		"topic changes are awaited": {func(b *bench, _ int64, q *request, _ *response) {
-			q.ReplicaID, b.cfg.State, b.cfg.Settings[0][configs.AwaitTopicChanges] = 2, b, "true"
+		awaited: {func(b *bench, _ int64, q *request, _ *response) {
+			q.ReplicaID, b.static[configs.AwaitTopicChanges] = 2, "true"
 		}, false},
 		"no minimum":           {func(_ *bench, _ int64, q *request, _ *response) { q.MinBytes = 0 }, false},
 		"no wait":              {func(_ *bench, _ int64, q *request, _ *response) { q.MaxWaitMillis = 0 }, false},
@@ -33,7 +39,7 @@ func TestAnEmptyFetchWaits(t *testing.T) {
 			q.MaxWaitMillis *= int32(min(i%(mostEarlyFetches+1), 1))
 		}, false},
 	} {
-		b := newBench(false)
+		b := newBench(name == awaited)
 		for i := range int64(20) {
 			asked, got := kmsg.NewFetchRequestTopicPartition(), kmsg.NewFetchResponseTopicPartition()
 			asked.FetchOffset, got.HighWatermark, got.LastStableOffset = 10, 10, 10
@@ -47,8 +53,9 @@ func TestAnEmptyFetchWaits(t *testing.T) {
 			b.now = b.now.Add(clock.Millisecond)
 			answer(r)
 		}
-		if failed := b.r6.Failed > 0; failed != c.fails {
-			t.Errorf("%s: %v", name, b.Findings().Violations())
+		found := b.Findings().Violations()
+		if slices.ContainsFunc(found, func(v checks.Violation) bool { return v.Rule == "R6" }) != c.fails {
+			t.Errorf("%s: %v", name, found)
 		}
 	}
 }

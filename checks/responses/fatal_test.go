@@ -1,4 +1,4 @@
-package responses
+package responses_test
 
 import (
 	"testing"
@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks"
+	"trial/checks/responses"
 )
 
 func TestAFatalErrorNeedsACause(t *testing.T) {
@@ -15,22 +16,22 @@ func TestAFatalErrorNeedsACause(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		before func(*bench)
-		fatal  Fatal
+		fatal  responses.Fatal
 		fails  bool
 	}{
-		{"fenced in a calm run", func(b *bench) { b.begin() }, Fatal{Code: fenced}, true},
-		{"after a fault", cut, Fatal{Code: fenced}, false},
-		{"after its timeout", nothing, Fatal{Code: fenced, Contested: true}, false},
-		{"after an unknown outcome", func(b *bench) { b.commit(kerr.CoordinatorNotAvailable.Code) }, Fatal{Code: fenced}, false},
-		{"after that of another client", func(b *bench) { b.commit(kerr.CoordinatorNotAvailable.Code) }, Fatal{Client: 2, Code: fenced}, true},
-		{"with an unanswered request", func(b *bench) { b.takeOver() }, Fatal{Code: fenced}, false},
+		{"fenced in a calm run", func(b *bench) { b.begin() }, responses.Fatal{Code: fenced}, true},
+		{"after a fault", cut, responses.Fatal{Code: fenced}, false},
+		{"after its timeout", nothing, responses.Fatal{Code: fenced, Contested: true}, false},
+		{"after an unknown outcome", func(b *bench) { b.commit(kerr.CoordinatorNotAvailable.Code) }, responses.Fatal{Code: fenced}, false},
+		{"after that of another client", func(b *bench) { b.commit(kerr.CoordinatorNotAvailable.Code) }, responses.Fatal{Client: 2, Code: fenced}, true},
+		{"with an unanswered request", func(b *bench) { b.takeOver() }, responses.Fatal{Code: fenced}, false},
 		{"after a slow response", func(b *bench) {
 			respond := b.takeOver()
 			b.wait()
 			respond(&kmsg.InitProducerIDResponse{})
-		}, Fatal{Code: fenced}, false},
-		{"an error that no fault causes", cut, Fatal{Code: inconsistent, Contested: true}, true},
-		{"an error that a setting causes", nothing, Fatal{Code: kerr.UnsupportedAssignor.Code, Configured: true}, false},
+		}, responses.Fatal{Code: fenced}, false},
+		{"an error that no fault causes", cut, responses.Fatal{Code: inconsistent, Contested: true}, true},
+		{"an error that a setting causes", nothing, responses.Fatal{Code: kerr.UnsupportedAssignor.Code, Configured: true}, false},
 	} {
 		b := newBench(true)
 		c.before(b)

@@ -1,4 +1,4 @@
-package responses
+package responses_test
 
 import (
 	"testing"

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks"
 	"trial/engine/kafka/control/configs"
@@ -74,6 +75,27 @@ func (x *exchange) judge(code int16, s subject) {
 	} else {
 		x.fail(rule, "%s, which is right only if %s", what, checks.Words(strings.Join(missing, ", or if ")))
 	}
+}
+
+// Cause is a row of the table of causes, applied to one request.
+type Cause struct {
+	Err   *kerr.Error
+	Holds bool
+	// Ignored means that the checker never consults the row, because the error is retriable or the API that it names is not judged.
+	Ignored bool
+}
+
+// Causes returns all rows for the API of a request that a node gets now. The check of a response stops at the first one that holds.
+func (c *Checker) Causes(node int32, req kmsg.Request) (list []Cause) {
+	x := &exchange{Checker: c, key: kmsg.Key(req.Key()), version: req.GetVersion(), node: node, decoded: req, resp: req.ResponseKind()}
+	x.from = x.oldestOffset()
+	for _, row := range causes {
+		if row.apis == nil || slices.Contains(row.apis, x.key) {
+			ignored := retriable(row.err.Code) || row.apis != nil && !judged(x.key)
+			list = append(list, Cause{row.err, row.holds(&refusal{exchange: x}), ignored})
+		}
+	}
+	return list
 }
 
 func (r *refusal) topicName() string { return cmp.Or(r.topic, r.codecs.names[r.topicID]) }

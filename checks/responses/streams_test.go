@@ -1,4 +1,4 @@
-package responses
+package responses_test
 
 import (
 	"strings"
@@ -89,7 +89,7 @@ func TestATaskHasOneOwner(t *testing.T) {
 			take(b)
 		}},
 		{"a new coordinator has forgotten the owner", held, func(a, b *worker) { a.OnFault(&checks.FaultEvent{Kind: checks.Kill}); a.reload(); take(b) }},
-		{"with records that it may lose", "", func(a, b *worker) { a.cfg.LostGroups = func() bool { return true }; take(b) }},
+		{"with records that it may lose", "", func(a, b *worker) { a.lostGroups = true; take(b) }},
 		{"a former coordinator has answered the owner", "", func(a, b *worker) { a.OnFault(&checks.FaultEvent{Kind: checks.Cut}); a.beats(5); a.reload(); take(b) }},
 		{"a response of an earlier epoch", "", func(a, b *worker) { b.gets(nil, 1, tasks(1), nil) }},
 

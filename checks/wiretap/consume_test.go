@@ -1,4 +1,4 @@
-package wiretap
+package wiretap_test
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
+	"trial/checks/wiretap"
 	"trial/internal/kafka/record"
 	"trial/internal/kafka/wire"
 )
@@ -20,10 +21,10 @@ var kinds = map[history.Kind]string{
 }
 
 // events lists what consumers did in a partition. The records of one response are one line, up to a gap.
-func events(tap *Tap, topic string, partition int) (out []string) {
+func events(tap *wiretap.Tap, topic string, partition int) (out []string) {
 	var last history.Event
 	for e := range tap.History.All() {
-		if kinds[e.Kind] == "" || tap.Partition(e) != (Partition{topic, partition}) {
+		if kinds[e.Kind] == "" || tap.Partition(e) != (wiretap.Partition{topic, partition}) {
 			continue
 		}
 		s := fmt.Sprintf("%v %s %s %d", time.Duration(e.At), tap.Machine(e), kinds[e.Kind], e.Offset)
@@ -69,7 +70,7 @@ func fetched(session int32, batches []byte) *kmsg.FetchResponse {
 func TestEveryVersionOfFetchIsDecoded(t *testing.T) {
 	newest, _ := wire.MaxVersion(int16(kmsg.Fetch))
 	for v := int16(4); v <= newest; v++ {
-		tap := New()
+		tap := wiretap.New()
 		c := connect(t, tap, "app", 1)
 		// The consumer begins in the middle of a batch, and the last batch is not complete.
 		b := append(batch(5, 0, record.LZ4, nil, "5", "6", "7"), batch(8, 3, record.None, nil, "8")...)
@@ -79,7 +80,7 @@ func TestEveryVersionOfFetchIsDecoded(t *testing.T) {
 }
 
 func TestFetchSessionsOmitWhatHasNotChanged(t *testing.T) {
-	tap := New()
+	tap := wiretap.New()
 	c := connect(t, tap, "app", 1)
 	c.send(12, fetch(0, 0, 0))(fetched(77, nil))
 	c = connect(t, tap, "app", 2) // a session continues on another connection
@@ -106,7 +107,7 @@ func TestConsumersOfCommittedRecordsDoNotReceiveAbortedOnes(t *testing.T) {
 		log = append(log, b...)
 	}
 	for isolation, received := range [][]string{{"1s app begins 0", "2s app received 0-1", "2s app received 2-3"}, {"1s app begins 0", "2s app received 2-3"}} {
-		tap := New()
+		tap := wiretap.New()
 		c := connect(t, tap, "app", 1)
 		req, resp := fetch(0, -1, 0), fetched(0, log)
 		req.IsolationLevel = int8(isolation)
@@ -121,7 +122,7 @@ func TestConsumersOfCommittedRecordsDoNotReceiveAbortedOnes(t *testing.T) {
 }
 
 func TestGroupsAreFollowed(t *testing.T) {
-	tap := New()
+	tap := wiretap.New()
 	c := connect(t, tap, "app", 1)
 	join := kmsg.NewPtrJoinGroupRequest()
 	join.Group, join.SessionTimeoutMillis, join.RebalanceTimeoutMillis = "g", 10_000, 60_000
@@ -185,7 +186,7 @@ func TestGroupsAreFollowed(t *testing.T) {
 }
 
 func TestAssignmentsOfTheNewProtocolNameTopicsByID(t *testing.T) {
-	tap := New()
+	tap := wiretap.New()
 	c := connect(t, tap, "app", 1)
 	req, resp := kmsg.NewPtrConsumerGroupHeartbeatRequest(), kmsg.NewPtrConsumerGroupHeartbeatResponse()
 	req.Group, req.MemberID = "g", "m"
@@ -209,10 +210,10 @@ func TestAbortedTransactionsAreInTheOrderOfTheirMarkers(t *testing.T) {
 			}
 		}, values...)
 	}
-	tap := New()
+	tap := wiretap.New()
 	req, resp := fetch(0, -1, 0), fetched(0, slices.Concat(of(5, 0, "a"), of(6, 1, "b"), of(6, 2), of(5, 3), of(5, 4, "valid")))
 	req.IsolationLevel = 1
-	resp.Topics[0].Partitions[0].AbortedTransactions = []abortedTxn{{ProducerID: 6, FirstOffset: 1}, {ProducerID: 5, FirstOffset: 0}}
+	resp.Topics[0].Partitions[0].AbortedTransactions = []kmsg.FetchResponseTopicPartitionAbortedTransaction{{ProducerID: 6, FirstOffset: 1}, {ProducerID: 5, FirstOffset: 0}}
 	connect(t, tap, "app", 1).send(11, req)(resp)
 	want(t, events(tap, "t", 2), "1s app begins 0", "2s app received 4-5")
 }
@@ -229,7 +230,7 @@ func TestCompactedAndCorruptRecordsAreNotReceived(t *testing.T) {
 	})
 	corrupt := batch(3, 3, record.None, nil, "3")
 	corrupt[len(corrupt)-1]++
-	tap := New()
+	tap := wiretap.New()
 	connect(t, tap, "app", 1).send(11, fetch(0, -1, 0))(fetched(0, append(w.Batch(), corrupt...)))
 	want(t, events(tap, "t", 2), "1s app begins 0", "2s app received 0-1", "2s app received 2-3")
 }
@@ -247,7 +248,7 @@ func (c *client) rebalance(kept []int32, assigned ...int32) {
 }
 
 func TestAMemberKeepsItsPositionInThePartitionsThatItKeeps(t *testing.T) {
-	tap := New()
+	tap := wiretap.New()
 	a, b := connect(t, tap, "a", 1), connect(t, tap, "b", 2)
 	a.rebalance(nil, 2)
 	a.send(11, fetch(0, -1, 7))
@@ -265,7 +266,7 @@ func TestAMemberKeepsItsPositionInThePartitionsThatItKeeps(t *testing.T) {
 }
 
 func TestATopicIsTheSameByNameAndByID(t *testing.T) {
-	tap := New()
+	tap := wiretap.New()
 	c := connect(t, tap, "app", 1)
 	assign := func(epoch int32, partitions ...int32) {
 		topics := []kmsg.ConsumerGroupHeartbeatResponseAssignmentTopic{{TopicID: topicID, Partitions: partitions}}
@@ -282,7 +283,7 @@ func TestATopicIsTheSameByNameAndByID(t *testing.T) {
 
 func TestTheFetchOfAReplicaIsNoDelivery(t *testing.T) {
 	for _, version := range []int16{11, 15} {
-		tap, req := New(), fetch(0, -1, 0)
+		tap, req := wiretap.New(), fetch(0, -1, 0)
 		req.ReplicaID, req.ReplicaState.ID = 2, 2
 		connect(t, tap, "app", 1).send(version, req)(fetched(0, batch(0, 0, record.None, nil, "above the high watermark")))
 		want(t, events(tap, "t", 2))
@@ -290,7 +291,7 @@ func TestTheFetchOfAReplicaIsNoDelivery(t *testing.T) {
 }
 
 func TestRecordsAreUnfinishedAtTheirOwnerUntilTheCommit(t *testing.T) {
-	tap := New()
+	tap := wiretap.New()
 	a := connect(t, tap, "a", 1)
 	a.rebalance(nil, 2)
 	a.send(11, fetch(0, -1, 0))(fetched(0, batch(0, 0, record.None, nil, "x", "y", "z")))

@@ -1,4 +1,4 @@
-package wiretap
+package wiretap_test
 
 import (
 	"reflect"
@@ -6,16 +6,24 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/checks/wiretap"
 )
 
 func TestAnErrorCountsOnceForEachResponse(t *testing.T) {
-	var f failures
-	fetch := &kmsg.FetchResponse{Topics: []kmsg.FetchResponseTopic{{Partitions: []kmsg.FetchResponseTopicPartition{{ErrorCode: 6}, {}, {ErrorCode: 6}}}}}
-	f.add(1, "a", fetch)
-	f.add(2, "a", &kmsg.HeartbeatResponse{})
-	f.add(3, "b", &kmsg.HeartbeatResponse{ErrorCode: 27})
-	f.add(4, "a", fetch)
-	if want := []ErrorSeries{{"a", "Fetch", 6, []time.Duration{1, 4}}, {"b", "Heartbeat", 27, []time.Duration{3}}}; !reflect.DeepEqual(f.series, want) {
-		t.Errorf("%v, want %v", f.series, want)
+	const notLeader, concurrentTransactions = 6, 51
+	tap := wiretap.New()
+	a, b := connect(t, tap, "a", 1), connect(t, tap, "b", 2)
+	failed := &kmsg.FetchResponse{Topics: []kmsg.FetchResponseTopic{{Partitions: []kmsg.FetchResponseTopicPartition{{ErrorCode: notLeader}, {}, {ErrorCode: notLeader}}}}}
+	a.send(11, fetch(0, -1, 0))(failed)
+	a.send(3, &kmsg.AddOffsetsToTxnRequest{})(&kmsg.AddOffsetsToTxnResponse{})
+	b.send(3, &kmsg.AddOffsetsToTxnRequest{})(&kmsg.AddOffsetsToTxnResponse{ErrorCode: concurrentTransactions})
+	a.send(11, fetch(0, -1, 0))(failed)
+	want := []wiretap.ErrorSeries{
+		{"a", "Fetch", notLeader, []time.Duration{2 * time.Second, 6 * time.Second}},
+		{"b", "AddOffsetsToTxn", concurrentTransactions, []time.Duration{2 * time.Second}},
+	}
+	if got := tap.Errors(); !reflect.DeepEqual(got, want) {
+		t.Errorf("%v, want %v", got, want)
 	}
 }

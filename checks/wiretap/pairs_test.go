@@ -1,15 +1,16 @@
-package wiretap
+package wiretap_test
 
 import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks/wiretap"
 	"trial/internal/kafka/wire"
 )
 
 func TestAResponseBelongsToTheOldestRequestWithItsCorrelationID(t *testing.T) {
-	var p Pairs[string, string]
+	var p wiretap.Pairs[string, string]
 	send := func(conn string, correlation int32, req kmsg.Request, note string) {
 		req.SetVersion(3)
 		x, err := p.Request(conn, wire.AppendRequest(nil, req, correlation, nil), func(k kmsg.Key) bool { return k == kmsg.Produce })

@@ -1,4 +1,4 @@
-package wiretap
+package wiretap_test
 
 import (
 	"encoding/binary"

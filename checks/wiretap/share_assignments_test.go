@@ -1,10 +1,11 @@
-package wiretap
+package wiretap_test
 
 import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks/wiretap"
 	"trial/clock"
 	"trial/internal/kafka/wire"
 )
@@ -32,9 +33,9 @@ func TestOnlyALateHeartbeatExplainsAMissedShareAssignment(t *testing.T) {
 		"the client had it before a restart":  {[]heartbeat{{member: "old", partitions: []int32{1}}, {member: "a"}, late}, true},
 		"the heartbeat is from an old member": {[]heartbeat{{member: "new"}, late}, false},
 	} {
-		var s Shares
+		var s wiretap.Shares
 		for i, h := range c.heartbeats {
-			at, conn := clock.Instant(i), ShareConn{Client: h.client}
+			at, conn := clock.Instant(i), wiretap.ShareConn{Client: h.client}
 			req := &kmsg.ShareGroupHeartbeatRequest{Version: 1, GroupID: "g", MemberID: h.member}
 			if h.leaves {
 				req.MemberEpoch = -1

@@ -1,4 +1,4 @@
-package wiretap
+package wiretap_test
 
 import (
 	"fmt"
@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"trial/checks/wiretap"
 )
 
 // segment is what one side of a connection has written.
@@ -32,8 +34,8 @@ func recorded(t testing.TB, name string) (all []segment) {
 }
 
 // replay passes the segments to a tap in parts of a size.
-func replay(all []segment, size int) *Stores {
-	stores := &Stores{}
+func replay(all []segment, size int) *wiretap.Stores {
+	stores := &wiretap.Stores{}
 	c := stores.Open("app", "db")
 	for i, s := range all {
 		for part := range slices.Chunk(s.data, size) {
@@ -48,7 +50,7 @@ func replay(all []segment, size int) *Stores {
 }
 
 // summary has a line for each statement that contains one of some words.
-func summary(stores *Stores, words ...string) (text string) {
+func summary(stores *wiretap.Stores, words ...string) (text string) {
 	for _, s := range stores.Statements {
 		if !slices.ContainsFunc(words, func(word string) bool { return strings.HasPrefix(s.Text, word) }) {
 			continue
@@ -132,7 +134,7 @@ func TestACommitWithoutAResponseHasNoResult(t *testing.T) {
 			return s.ofClient && strings.Contains(text, "commit") && !strings.Contains(text, "autocommit")
 		})
 		list := replay(all[:commit+1], 1<<16).Statements
-		insert := list[slices.IndexFunc(list, func(s *Statement) bool { return s.Writes })]
+		insert := list[slices.IndexFunc(list, func(s *wiretap.Statement) bool { return s.Writes })]
 		if x := insert.Txn; !x.Explicit || x.Ended != 0 || !strings.EqualFold(x.Last.Text, "commit") || x.Last.Answered != 0 || insert.Took() {
 			t.Errorf("%s: %+v, %+v", name, x, x.Last)
 		}
@@ -156,8 +158,8 @@ func TestOtherProtocolsHaveNoStatements(t *testing.T) {
 }
 
 func TestOldStatementsAreDroppedAtTheLimit(t *testing.T) {
-	const size = 1 << 20
-	var stores Stores
+	const size, mostStatementBytes = 1 << 20, 32 << 20
+	var stores wiretap.Stores
 	c := stores.Open("app", "db")
 	for i := range time.Duration(mostStatementBytes/size + 1) {
 		c.Sent(i, fmt.Appendf(nil, "*2\r\n$3\r\nGET\r\n$%d\r\n%s\r\n", size, make([]byte, size)))

@@ -1,4 +1,4 @@
-package wiretap
+package wiretap_test
 
 import (
 	"fmt"
@@ -8,10 +8,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
+	"trial/checks/wiretap"
 )
 
 func TestAMemberOfAStreamsGroupOwnsThePartitionsOfItsActiveTasks(t *testing.T) {
-	tap := New()
+	tap := wiretap.New()
 	a, b := connect(t, tap, "a", 1), connect(t, tap, "b", 2)
 	beat := func(c *client, epoch int32, active ...int32) bool {
 		req := &kmsg.StreamsGroupHeartbeatRequest{Group: "g", MemberID: c.machine, MemberEpoch: epoch}

@@ -1,4 +1,4 @@
-package wiretap
+package wiretap_test
 
 import (
 	"fmt"
@@ -7,9 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
+	"trial/checks/wiretap"
 	"trial/internal/kafka/record"
 	"trial/internal/kafka/wire"
 )
@@ -17,16 +19,17 @@ import (
 // client sends requests over one connection and passes them through a tap.
 type client struct {
 	t       *testing.T
-	tap     *Tap
+	tap     *wiretap.Tap
 	machine string
 	conn    int
 	last    int32 // correlation id
 	now     time.Duration
+	ended   wiretap.Step // by the latest response
 }
 
 var topicID = [16]byte{15: 7}
 
-func connect(t *testing.T, tap *Tap, machine string, conn int) *client {
+func connect(t *testing.T, tap *wiretap.Tap, machine string, conn int) *client {
 	tap.KeepBatches = true
 	tap.AddTopic("t", topicID)
 	tap.AddTopic("in", [16]byte{1})
@@ -45,7 +48,7 @@ func (c *client) send(version int16, req kmsg.Request) func(kmsg.Response) {
 	return func(resp kmsg.Response) {
 		resp.SetVersion(version)
 		c.now += time.Second
-		c.tap.Received(c.now, c.conn, wire.AppendResponse(nil, correlation, resp))
+		c.ended = c.tap.Received(c.now, c.conn, wire.AppendResponse(nil, correlation, resp))
 	}
 }
 
@@ -88,7 +91,7 @@ func produced(offset int64, code int16) *kmsg.ProduceResponse {
 }
 
 // acked lists the acknowledged records: offset, value and time of the acknowledgement.
-func acked(tap *Tap) (out []string) {
+func acked(tap *wiretap.Tap) (out []string) {
 	for _, b := range tap.AckedBatches() {
 		for _, r := range b.Records() {
 			out = append(out, fmt.Sprintf("%s-%d@%d %s %v", b.Topic, b.Number, b.Offset+int64(r.Index), r.Value, b.Acked))
@@ -108,7 +111,7 @@ func TestEveryVersionOfProduceIsDecoded(t *testing.T) {
 	codecs := []record.Codec{record.None, record.Gzip, record.Snappy, record.LZ4, record.Zstd}
 	newest, _ := wire.MaxVersion(int16(kmsg.Produce))
 	for v := int16(3); v <= newest; v++ {
-		tap := New()
+		tap := wiretap.New()
 		c := connect(t, tap, "app", 1)
 		c.send(v, produce(-1, batch(0, 0, codecs[int(v)%len(codecs)], nil, "a", "b")))(produced(40, 0))
 		want(t, acked(tap), "t-2@40 a 2s", "t-2@41 b 2s")
@@ -120,7 +123,7 @@ func TestEveryVersionOfProduceIsDecoded(t *testing.T) {
 }
 
 func TestWhatCountsAsAcknowledged(t *testing.T) {
-	tap := New()
+	tap := wiretap.New()
 	c := connect(t, tap, "app", 1)
 	first := batch(0, 0, record.None, nil, "retried")
 	c.send(9, produce(-1, first)) // the response is lost
@@ -129,19 +132,21 @@ func TestWhatCountsAsAcknowledged(t *testing.T) {
 	c.send(9, produce(-1, first))(produced(0, 0))
 	c.send(9, produce(0, batch(0, 1, record.None, nil, "acks=0"))) // brokers do not respond
 	c.send(9, produce(-1, batch(0, 2, record.None, nil, "refused")))(produced(-1, 19))
-	c.send(9, produce(-1, batch(0, 3, record.None, nil, "duplicate")))(produced(-1, codeDuplicate))
+	c.send(9, produce(-1, batch(0, 3, record.None, nil, "duplicate")))(produced(-1, kerr.DuplicateSequenceNumber.Code))
 	early := c.send(9, produce(1, batch(0, 4, record.None, nil, "two in flight")))
 	late := c.send(9, produce(1, batch(0, 5, record.None, nil, "at the same time")))
 	early(produced(8, 0))
 	late(produced(9, 0))
 	want(t, acked(tap), "t-2@0 retried 2s", "t-2@-1 duplicate 7s", "t-2@8 two in flight 10s", "t-2@9 at the same time 11s")
-	if sent := tap.SentBatches(); len(sent) != 7 || sent[0].send != sent[1].send || sent[1].send == sent[2].send || sent[0].Answered != 0 || sent[3].Code != 19 {
+	sent := tap.SentBatches()
+	id := func(i int) history.RecordID { return sent[i].Records()[0].ID }
+	if len(sent) != 7 || id(0) != id(1) || id(1) == id(2) || sent[0].Answered != 0 || sent[3].Code != 19 {
 		t.Errorf("%d batches sent", len(sent))
 	}
 }
 
 func TestRecordsOfATransactionCountWhenTheCommitIsAcknowledged(t *testing.T) {
-	tap := New()
+	tap := wiretap.New()
 	c := connect(t, tap, "app", 1)
 	end := func(commit bool) func(kmsg.Response) {
 		req := kmsg.NewPtrEndTxnRequest()
@@ -183,7 +188,7 @@ func TestRecordsOfATransactionCountWhenTheCommitIsAcknowledged(t *testing.T) {
 }
 
 // results lists the results of sends in the history.
-func results(tap *Tap) (out []string) {
+func results(tap *wiretap.Tap) (out []string) {
 	for e := range tap.History.All() {
 		if e.Kind == history.SendDone {
 			out = append(out, fmt.Sprintf("%d %s %d", e.Record.Counter(), []string{history.OK: "ok", history.Fail: "refused", history.Info: "unknown"}[e.Outcome], e.Offset))
@@ -193,7 +198,7 @@ func results(tap *Tap) (out []string) {
 }
 
 func TestTheHistoryHasTheResultOfEachAttempt(t *testing.T) {
-	tap := New()
+	tap := wiretap.New()
 	c := connect(t, tap, "app", 1)
 	plain := func(w *record.Builder) { w.SetProducer(-1, -1, -1) }
 	for _, attempt := range [][]byte{batch(0, 0, record.None, nil, "idempotent"), batch(0, 0, record.None, plain, "not idempotent")} {
@@ -206,7 +211,7 @@ func TestTheHistoryHasTheResultOfEachAttempt(t *testing.T) {
 }
 
 func TestFramesThatCannotBeDecodedAreOnlyCounted(t *testing.T) {
-	tap := New()
+	tap := wiretap.New()
 	tap.Sent(1, 3, nil)
 	tap.Received(1, 4, []byte{1, 2, 3, 4, 5})
 	c := connect(t, tap, "app", 1)
@@ -227,7 +232,7 @@ func TestFramesThatCannotBeDecodedAreOnlyCounted(t *testing.T) {
 }
 
 func BenchmarkProduceAndFetch(b *testing.B) {
-	tap := New()
+	tap := wiretap.New()
 	tap.Opened(1, 1, "app", "n1:9092")
 	id := "app"
 	p := produce(-1, batch(0, 0, record.None, nil, strings.Repeat("x", 100)))

@@ -1,4 +1,4 @@
-package wiretap
+package wiretap_test
 
 import (
 	"testing"
@@ -7,18 +7,19 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks/wiretap"
 	"trial/internal/kafka/wire"
 )
 
 func TestTheUseOfAMachineHasItsTopicsGroupsAndSteps(t *testing.T) {
-	tap := New()
+	tap := wiretap.New()
 	c := connect(t, tap, "a", 1)
 	c.send(3, &kmsg.ApiVersionsRequest{ClientSoftwareName: "librdkafka"})
 	c.send(5, &kmsg.JoinGroupRequest{Group: "g", SessionTimeoutMillis: 6000})
 	c.send(13, &kmsg.FetchRequest{Topics: []kmsg.FetchRequestTopic{{TopicID: [16]byte{1}}}})
 	c.send(3, &kmsg.HeartbeatRequest{Group: "g"})
 	c.send(9, produce(-1, nil))
-	want := Use{Reads: []string{"in"}, Writes: []string{"t"}, Groups: []string{"g"}, Steps: []Step{Join, Fetch, Send}, Library: "librdkafka", Clients: []string{"app"},
+	want := wiretap.Use{Reads: []string{"in"}, Writes: []string{"t"}, Groups: []string{"g"}, Steps: []wiretap.Step{wiretap.Join, wiretap.Fetch, wiretap.Send}, Library: "librdkafka", Clients: []string{"app"},
 		Requests: map[kmsg.Key]int{kmsg.ApiVersions: 1, kmsg.JoinGroup: 1, kmsg.Fetch: 1, kmsg.Heartbeat: 1, kmsg.Produce: 1},
 		Oldest:   map[kmsg.Key]int16{kmsg.ApiVersions: 3, kmsg.JoinGroup: 5, kmsg.Fetch: 13, kmsg.Heartbeat: 3, kmsg.Produce: 9},
 		Asked:    map[string]time.Duration{}, Latest: map[kmsg.Key]time.Duration{kmsg.ApiVersions: 1e9, kmsg.JoinGroup: 2e9, kmsg.Fetch: 3e9, kmsg.Heartbeat: 4e9, kmsg.Produce: 5e9},
@@ -26,31 +27,32 @@ func TestTheUseOfAMachineHasItsTopicsGroupsAndSteps(t *testing.T) {
 	got := tap.UseOf("a")
 	samples := len(got.Samples)
 	got.Samples = nil
-	if diff := cmp.Diff(want, got, cmp.AllowUnexported(Use{})); diff != "" || samples != 2 || tap.UseOf("b").Requests != nil {
+	if diff := cmp.Diff(want, got, cmp.AllowUnexported(wiretap.Use{})); diff != "" || samples != 2 || tap.UseOf("b").Requests != nil {
 		t.Errorf("-want +got\n%s", diff)
 	}
 }
 
 func TestOnlySomeRequestsAndResponsesAreSteps(t *testing.T) {
-	for want, req := range map[Step]kmsg.Request{
-		Commit: &kmsg.EndTxnRequest{}, Join: &kmsg.ConsumerGroupHeartbeatRequest{}, "": &kmsg.ConsumerGroupHeartbeatRequest{MemberEpoch: 3},
+	for want, req := range map[wiretap.Step]kmsg.Request{
+		wiretap.Commit: &kmsg.EndTxnRequest{}, wiretap.Join: &kmsg.ConsumerGroupHeartbeatRequest{}, "": &kmsg.ConsumerGroupHeartbeatRequest{MemberEpoch: 3},
 	} {
-		if got := StepOf(wire.AppendRequest(nil, req, 1, nil)); got != want {
+		if got := wiretap.StepOf(wire.AppendRequest(nil, req, 1, nil)); got != want {
 			t.Errorf("%T: %q, want %q", req, got, want)
 		}
 	}
-	fetched := func(records []byte) Step {
-		partitions := []kmsg.FetchResponseTopicPartition{{RecordBatches: records}}
-		return stepAfter(&kmsg.FetchRequest{}, &kmsg.FetchResponse{Topics: []kmsg.FetchResponseTopic{{Partitions: partitions}}})
+	after := func(records []byte) wiretap.Step {
+		c := connect(t, wiretap.New(), "a", 1)
+		c.send(11, fetch(0, -1, 0))(fetched(0, records))
+		return c.ended
 	}
-	if fetched(nil) != "" || fetched([]byte{1}) != Fetch {
+	if after(nil) != "" || after([]byte{1}) != wiretap.Fetch {
 		t.Error("only a response with records ends a fetch")
 	}
 }
 
 func TestOnlyAnAcceptedHeartbeatShowsAMember(t *testing.T) {
 	const unknownMember = 25
-	tap := New()
+	tap := wiretap.New()
 	c := connect(t, tap, "a", 1)
 	c.send(3, &kmsg.HeartbeatRequest{Group: "g"})(&kmsg.HeartbeatResponse{})
 	accepted := c.now
@@ -67,7 +69,7 @@ func TestOnlyAnAcceptedHeartbeatShowsAMember(t *testing.T) {
 func TestAMachineDiscoversOnlyATopicThatItHasNotNamedFirst(t *testing.T) {
 	all, named := &kmsg.MetadataRequest{}, &kmsg.MetadataRequest{Topics: []kmsg.MetadataRequestTopic{{Topic: new("in")}}}
 	for want, requests := range map[bool][]kmsg.Request{true: {all, named}, false: {named, all}} {
-		tap := New()
+		tap := wiretap.New()
 		c := connect(t, tap, "a", 1)
 		for _, req := range requests {
 			c.send(9, req)

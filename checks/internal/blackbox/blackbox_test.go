@@ -1,4 +1,4 @@
-package blackbox
+package blackbox_test
 
 import (
 	"reflect"
@@ -6,10 +6,11 @@ import (
 	"testing"
 
 	"trial/checks"
+	"trial/checks/internal/blackbox"
 )
 
 // rules returns the violated rules.
-func rules(r *Report) (list []string) {
+func rules(r *blackbox.Report) (list []string) {
 	for _, v := range r.Violations {
 		list = append(list, v.Rule)
 	}

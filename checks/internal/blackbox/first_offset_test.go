@@ -1,4 +1,4 @@
-package blackbox
+package blackbox_test
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/checks/internal/blackbox"
 	"trial/checks/internal/histest"
 )
 
@@ -46,7 +47,7 @@ func TestOffsetsOfLogsThatBeginHigh(t *testing.T) {
 					e.Query += first
 				}
 			}
-			r := Check(&h.History, checks.Allowances{FirstOffset: first})
+			r := blackbox.Check(&h.History, checks.Allowances{FirstOffset: first})
 			if got := rules(r); !slices.Equal(got, c.want) {
 				t.Errorf("violated rules %v, want %v", got, c.want)
 			}
@@ -55,17 +56,28 @@ func TestOffsetsOfLogsThatBeginHigh(t *testing.T) {
 					t.Errorf("the violation is at offset %d, which t-0 does not have", v.Offset)
 				}
 			}
-			converted := fromFirst{first, &h.History}.history(&h.History)
-			var deleted []int64
-			for _, e := range converted.Events {
-				if e.Kind == history.DeleteInvoked {
-					deleted = append(deleted, e.Offset)
-				}
-			}
-			if !slices.Equal(deleted, []int64{1, 0}) {
-				t.Errorf("DeleteRecords requests below the offsets %v, want 1 in t-1 and 0 in t-0", deleted)
-			}
 		})
+	}
+}
+
+// A low watermark below the requested offset violates L11. That shows which offset the checkers take a request for.
+func TestOffsetsOfDeletionsBesideLogsThatBeginHigh(t *testing.T) {
+	const first = 1 << 40
+	for _, c := range []struct {
+		name           string
+		requested, low int64
+		fails          bool
+	}{
+		{"in a log from offset 0", 1, 1, false},
+		{"too little of it", 1, 0, true},
+		{"below the first offset", first - 5, first, false},
+		{"which counts as the first one", first - 5, -1, true},
+	} {
+		h := histest.New()
+		h.Delete(c.requested, c.low, 0)
+		if got := rules(blackbox.Check(&h.History, checks.Allowances{FirstOffset: first})); slices.Contains(got, "L11") != c.fails {
+			t.Errorf("%s: violated rules %v", c.name, got)
+		}
 	}
 }
 
@@ -78,7 +90,7 @@ func TestDamageOfAHighLogExplainsNothingInALogFromZero(t *testing.T) {
 		e.Offset, e.Bad = offset, "wrong checksum"
 		a := checks.Allowances{FirstOffset: first}
 		a.Damage = []checks.Damage{{Partition: a.Name(checks.Part{Topic: e.Topic, Partition: e.Partition}), Offsets: checks.Range{From: first, To: first + 10}}}
-		if got := rules(Check(&h.History, a)); slices.Contains(got, "L9") != want {
+		if got := rules(blackbox.Check(&h.History, a)); slices.Contains(got, "L9") != want {
 			t.Errorf("a corrupt batch at offset %d: rules %v", offset, got)
 		}
 	}

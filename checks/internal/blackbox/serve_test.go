@@ -1,4 +1,4 @@
-package blackbox
+package blackbox_test
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/checks/internal/blackbox"
 	"trial/checks/internal/blackbox/linear"
 	"trial/client/workload"
 	"trial/clock"
@@ -120,11 +121,11 @@ func TestRealBrokersAreJudgedByTheHistoryAlone(t *testing.T) {
 	c.await("final read", dumper.Finished)
 	c.Close()
 
-	r := Check(h, checks.Allowances{})
+	r := blackbox.Check(h, checks.Allowances{})
 	if got := rules(r); !slices.Equal(got, []string{"L10"}) {
 		t.Errorf("without an allowance the violated rules are %v, want L10 for the records with acks=1: %v", got, r.Violations)
 	}
-	r = Check(h, allowances)
+	r = blackbox.Check(h, allowances)
 	r.Search(linear.Options{})
 	if len(r.Violations) > 0 || !slices.ContainsFunc(r.Allowed, func(a checks.Allowed) bool { return a.Case == "B" }) {
 		t.Errorf("with the kills as allowances: violations %v, allowed %+v; want only case B", r.Violations, r.Allowed)

@@ -1,4 +1,4 @@
-package partlog
+package partlog_test
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/checks/internal/blackbox/partlog"
 	. "trial/checks/internal/histest"
 	"trial/clock"
 )
@@ -19,7 +20,7 @@ var (
 func broken(t *testing.T, h *history.History, in *checks.Allowances) []string {
 	t.Helper()
 	var list []string
-	for _, v := range Check(h, in).Findings.Violations() {
+	for _, v := range partlog.Check(h, in).Findings.Violations() {
 		t.Log(v)
 		list = append(list, v.Rule)
 	}
@@ -488,7 +489,7 @@ func TestAllowedOutcomesAreCounted(t *testing.T) {
 	h.Sent(a, One, 0)
 	h.Sent(x, All, 0)
 	h.Dump(At(x, 1))
-	r := Check(&h.History, with(ledBy(1, 2)))
+	r := partlog.Check(&h.History, with(ledBy(1, 2)))
 	if r.Findings.Failed() || len(r.Allowed) != 1 || r.Allowed[0].Case != "B" || r.Allowed[0].Count != 1 {
 		t.Errorf("%v %+v", r.Findings.Violations(), r.Allowed)
 	}
@@ -504,7 +505,7 @@ func TestEveryRuleReportsItsEvaluations(t *testing.T) {
 	h.Deliver(1, 0, a, 0)
 	h.Delete(0, 0, 0)
 	h.Dump(At(a, 0), At(b, 0))
-	for _, e := range Check(&h.History, &checks.Allowances{}).Findings.Evaluations() {
+	for _, e := range partlog.Check(&h.History, &checks.Allowances{}).Findings.Evaluations() {
 		if e.Evaluated == 0 {
 			t.Errorf("%s was never evaluated", e.Rule)
 		}
@@ -586,15 +587,4 @@ func sendABC(h *H) {
 	h.Sent(a, All, 0)
 	h.Sent(b, All, 1)
 	h.Sent(c, All, 2)
-}
-
-// Java's consumer trusts a follower if its preferred read replica has expired during the fetch.
-func TestAConsumerMayResetAfterTheResponseOfAFollower(t *testing.T) {
-	run(t, testCase{events: func(h *H) {
-		h.Sent(a, All, 0)
-		h.Deliver(1, 0, a, 4)
-		h.ResetByFollower(1, 0, 4)
-		h.Deliver(1, 0, a, 4)
-		h.Dump(At(a, 4))
-	}})
 }

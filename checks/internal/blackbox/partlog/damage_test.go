@@ -1,10 +1,11 @@
-package partlog
+package partlog_test
 
 import (
 	"testing"
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/checks/internal/blackbox/partlog"
 	. "trial/checks/internal/histest"
 )
 
@@ -39,7 +40,7 @@ func TestCorruptBatchesMustBeRepaired(t *testing.T) {
 			if c.damaged {
 				in.Damage = []checks.Damage{{Partition: in.Name(checks.Part{Topic: Topic}), Seq: 2, Offsets: checks.Range{To: 1}}}
 			}
-			r := Check(&h.History, in)
+			r := partlog.Check(&h.History, in)
 			if v := r.Findings.Violations(); len(v) != c.want || c.want > 0 && v[0].Rule != "L9" {
 				t.Errorf("%d violations, want %d of L9: %v", len(v), c.want, v)
 			}

@@ -1,4 +1,4 @@
-package partlog
+package partlog_test
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/checks/internal/blackbox/partlog"
 	. "trial/checks/internal/histest"
 	"trial/clock"
 )
@@ -177,7 +178,7 @@ func TestDeletedRecordsMayReturnAfterACrash(t *testing.T) {
 	h.Dump(Hole, At(b, 0))
 	in := with(ledBy(1, 1, 1, 1, 2))
 	in.Faults = []checks.FaultEvent{{Kind: checks.Kill, Node: 2, Seq: crash}}
-	res := Check(&h.History, in)
+	res := partlog.Check(&h.History, in)
 	if v := res.Findings.Violations(); len(v) > 0 {
 		t.Errorf("broken rules %v", v)
 	}
@@ -215,7 +216,7 @@ func TestDeletedRecordsMayReturnOnAReplicaThatWasAbsent(t *testing.T) {
 		known.Epochs[c.epoch].Rejoined = c.rejoined
 		in := with(known)
 		in.StoredDeletions = c.stored
-		res := Check(&h.History, in)
+		res := partlog.Check(&h.History, in)
 		counted := slices.ContainsFunc(res.Allowed, func(a checks.Allowed) bool { return a.Case == "S" && a.Count == 1 })
 		failed := slices.ContainsFunc(res.Findings.Violations(), func(v checks.Violation) bool { return v.Rule == "L11" })
 		if counted != c.allowed || failed == c.allowed {

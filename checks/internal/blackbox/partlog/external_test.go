@@ -1,4 +1,4 @@
-package partlog
+package partlog_test
 
 import (
 	"strings"
@@ -6,6 +6,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/checks/internal/blackbox/partlog"
 )
 
 func TestRulesForExternalClients(t *testing.T) {
@@ -46,7 +47,7 @@ func TestRulesForExternalClients(t *testing.T) {
 			h.Add(e)
 		}
 		var rules []string
-		for _, v := range CheckExternal(&h, &checks.Allowances{Default: checks.Topic{Name: "t"}, Ends: []checks.EraEnd{{Part: p, Offset: x.eraEnd}}}).Violations() {
+		for _, v := range partlog.CheckExternal(&h, &checks.Allowances{Default: checks.Topic{Name: "t"}, Ends: []checks.EraEnd{{Part: p, Offset: x.eraEnd}}}).Violations() {
 			if rules = append(rules, v.Rule); v.Client != 7 || v.Partition != "t-0" {
 				t.Errorf("%s: %+v", x.name, v)
 			}

@@ -1,4 +1,4 @@
-package partlog
+package partlog_test
 
 import (
 	"testing"

@@ -1,4 +1,4 @@
-package partlog
+package partlog_test
 
 import (
 	"slices"
@@ -21,20 +21,37 @@ func with(k checks.KnownPartition) *checks.Allowances {
 	return &checks.Allowances{Partitions: map[checks.Part]checks.KnownPartition{{Topic: Topic}: k}}
 }
 
-func TestLastEpochLedAndNonISRLeader(t *testing.T) {
-	p := &part{KnownPartition: ledBy(1, 2, 1, 3, -1, 3)}
-	p.Epochs[2].NonISR = true
-	for epoch, want := range []int32{2, 1, 2, 5, 4, 5} {
-		if got := p.lastEpochLed(int32(epoch)); got != want {
-			t.Errorf("the leader of epoch %d led up to epoch %d, want %d", epoch, got, want)
+// Positions in the history of mayServeDeleted.
+const beforeDeletion, afterDeletion, afterQuery = 2, 5, 7
+
+// mayServeDeleted reports whether the leader of one epoch may have a record that the leader of another one has deleted.
+func mayServeDeleted(t *testing.T, in *checks.Allowances, deletedIn, servedIn int32) bool {
+	t.Helper()
+	h := New()
+	h.Sent(a, All, 0)
+	h.Delete(1, 1, deletedIn)
+	h.Told(h.Query(-2, false), 0, servedIn)
+	return !slices.Contains(broken(t, &h.History, in), "L11")
+}
+
+func TestADeletionMayBelongToTheLastEpochOfItsLeader(t *testing.T) {
+	in := with(ledBy(1, 2, 1, 3, -1, 3))
+	for epoch, last := range []int32{2, 1, 2, 5, 4, 5} {
+		if !mayServeDeleted(t, in, int32(epoch), last-1) || mayServeDeleted(t, in, int32(epoch), last) {
+			t.Errorf("a deletion in epoch %d must count exactly from epoch %d on", epoch, last)
 		}
 	}
+}
+
+func TestALeaderFromOutsideTheISRMayMissADeletion(t *testing.T) {
+	k := ledBy(1, 2, 3, 4, -1, 4)
+	k.Epochs[2].NonISR = true
 	for _, c := range []struct {
-		after, upTo int32
-		want        bool
+		deletedIn, servedIn int32
+		want                bool
 	}{{0, 1, false}, {0, 2, true}, {1, 2, true}, {2, 5, false}} {
-		if got := p.nonISRLeader(c.after, c.upTo); got != c.want {
-			t.Errorf("epochs (%d, %d]: %v", c.after, c.upTo, got)
+		if got := mayServeDeleted(t, with(k), c.deletedIn, c.servedIn); got != c.want {
+			t.Errorf("%+v: %v", c, got)
 		}
 	}
 }
@@ -42,13 +59,14 @@ func TestLastEpochLedAndNonISRLeader(t *testing.T) {
 // Deleted records may be restored by a leader that crashed after the deletion.
 func TestOnlyACrashMayRestoreDeletedRecords(t *testing.T) {
 	for _, stored := range []bool{false, true} {
-		k := &checker{a: &checks.Allowances{StoredDeletions: stored, Faults: []checks.FaultEvent{{Kind: checks.Kill, Node: 2, Seq: 10}}}}
 		for _, c := range []struct {
-			after, upTo  int32
-			since, until int64
-			want         bool
-		}{{0, 1, 5, 20, true}, {0, 1, 11, 20, false}, {0, 1, 5, 9, false}, {1, 1, 5, 20, false}, {-1, 0, 5, 20, false}} {
-			if got := k.mayRestore(&part{KnownPartition: ledBy(1, 2)}, c.after, c.upTo, c.since, c.until); got != (c.want && !stored) {
+			deletedIn, servedIn int32
+			killed              int64
+			want                bool
+		}{{1, 2, afterDeletion, true}, {1, 2, beforeDeletion, false}, {1, 2, afterQuery, false}, {2, 2, afterDeletion, false}, {0, 1, afterDeletion, false}} {
+			in := with(ledBy(3, 1, 2))
+			in.StoredDeletions, in.Faults = stored, []checks.FaultEvent{{Kind: checks.Kill, Node: 2, Seq: c.killed}}
+			if got := mayServeDeleted(t, in, c.deletedIn, c.servedIn); got != (c.want && !stored) {
 				t.Errorf("stored %v, %+v: %v", stored, c, got)
 			}
 		}
@@ -61,8 +79,9 @@ func TestAFollowerThatCrashedBeforeADeletionMayRestoreRecords(t *testing.T) {
 		last, killed int32
 		want         bool
 	}{{2, 2, true}, {2, 3, false}, {1, 1, false}} {
-		k := &checker{a: &checks.Allowances{Faults: []checks.FaultEvent{{Kind: checks.Kill, Node: c.killed, Seq: 10}}}}
-		if got := k.mayRestore(&part{KnownPartition: ledBy(1, -1, c.last)}, 0, 2, 11, 20); got != c.want {
+		in := with(ledBy(1, -1, c.last))
+		in.Faults = []checks.FaultEvent{{Kind: checks.Kill, Node: c.killed, Seq: beforeDeletion}}
+		if got := mayServeDeleted(t, in, 0, 2); got != c.want {
 			t.Errorf("%+v: %v", c, got)
 		}
 	}

@@ -1,9 +1,10 @@
-package partlog
+package partlog_test
 
 import (
 	"testing"
 
 	"trial/checks"
+	"trial/checks/internal/blackbox/partlog"
 	. "trial/checks/internal/histest"
 )
 
@@ -33,7 +34,7 @@ func TestMisplacedBatches(t *testing.T) {
 			if c.posed {
 				in.Damage = []checks.Damage{{Partition: "t-0", Misplaced: checks.Range{From: far, To: far + 1}}}
 			}
-			r := Check(&h.History, in)
+			r := partlog.Check(&h.History, in)
 			v := r.Findings.Violations()
 			if len(c.want) == 0 && len(v) > 0 || len(c.want) > 0 && len(v) == 0 {
 				t.Errorf("%v, want %v", v, c.want)

@@ -1,10 +1,11 @@
-package partlog
+package partlog_test
 
 import (
 	"testing"
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/checks/internal/blackbox/partlog"
 	. "trial/checks/internal/histest"
 )
 
@@ -32,7 +33,7 @@ func TestPositionsInARecreatedTopic(t *testing.T) {
 			}
 			h.Position(1, 2, c.why)
 			h.Position(1, 0, history.WhyTruncation)
-			r := Check(&h.History, &checks.Allowances{Default: checks.Topic{Name: "t"}})
+			r := partlog.Check(&h.History, &checks.Allowances{Default: checks.Topic{Name: "t"}})
 			if r.Findings.Failed() != c.fails {
 				t.Errorf("violations %v", r.Findings.Violations())
 			}
@@ -50,7 +51,7 @@ func TestValidatedPositionsInARecreatedTopic(t *testing.T) {
 		h.Position(1, 9, history.WhyRecreated)
 		h.Position(1, validated, history.WhyTruncation)
 		h.Position(1, 0, history.WhyTruncation)
-		r := Check(&h.History, &checks.Allowances{Default: checks.Topic{Name: "t"}})
+		r := partlog.Check(&h.History, &checks.Allowances{Default: checks.Topic{Name: "t"}})
 		if r.Findings.Failed() != fails {
 			t.Errorf("from offset %d: violations %v", validated, r.Findings.Violations())
 		}
@@ -67,7 +68,7 @@ func TestARecordMayBeInADeletedTopicAndInTheNewOne(t *testing.T) {
 	h.At(h.Len() - 1).Bad = history.Misplaced
 	h.Topic = old
 	h.Deliver(2, 0, a, 0)
-	if r := Check(&h.History, &checks.Allowances{Default: checks.Topic{Name: "t"}}); r.Findings.Failed() {
+	if r := partlog.Check(&h.History, &checks.Allowances{Default: checks.Topic{Name: "t"}}); r.Findings.Failed() {
 		t.Errorf("violations %v", r.Findings.Violations())
 	}
 }
@@ -82,7 +83,7 @@ func TestAnOutdatedBrokerMayAcknowledgeARecordInTheDeletedTopic(t *testing.T) {
 		}
 		h.Sent(a, All, -1)
 		h.Dump(At(map[bool]history.RecordID{false: x, true: b}[fails], 0))
-		if r := Check(&h.History, &checks.Allowances{Default: checks.Topic{Name: "t"}}); r.Findings.Failed() != fails {
+		if r := partlog.Check(&h.History, &checks.Allowances{Default: checks.Topic{Name: "t"}}); r.Findings.Failed() != fails {
 			t.Errorf("topic %v: violations %v", topic, r.Findings.Violations())
 		}
 	}

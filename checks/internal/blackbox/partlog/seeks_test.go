@@ -1,4 +1,4 @@
-package partlog
+package partlog_test
 
 import (
 	"testing"
@@ -37,4 +37,15 @@ func TestAConsumerFollowsItsLatestSeekAndItsPauses(t *testing.T) {
 		}
 		run(t, s)
 	}
+}
+
+// Java's consumer trusts a follower if its preferred read replica has expired during the fetch.
+func TestAConsumerMayResetAfterTheResponseOfAFollower(t *testing.T) {
+	run(t, testCase{events: func(h *H) {
+		h.Sent(a, All, 0)
+		h.Deliver(1, 0, a, 4)
+		h.ResetByFollower(1, 0, 4)
+		h.Deliver(1, 0, a, 4)
+		h.Dump(At(a, 4))
+	}})
 }

@@ -1,4 +1,4 @@
-package partlog
+package partlog_test
 
 import (
 	"testing"
@@ -6,6 +6,7 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/checks"
+	"trial/checks/internal/blackbox/partlog"
 	"trial/checks/internal/histest"
 )
 
@@ -13,7 +14,7 @@ import (
 func TestMarkersAndAbortedRecordsAreNoLosses(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := histest.Play(rapid.IntRange(20, 120).Draw(t, "steps"), func(n int) int { return rapid.IntRange(0, n-1).Draw(t, "k") })
-		r := Check(&m.History, &checks.Allowances{})
+		r := partlog.Check(&m.History, &checks.Allowances{})
 		for _, v := range r.Findings.Violations() {
 			t.Errorf("%v", v)
 		}
