@@ -69,8 +69,8 @@ func (c *Committed) count(p *view.PartitionRegistered, change int) {
 // Count returns the number of partitions of a topic.
 func (c *Committed) Count(topic string) int { return c.counts[topic] }
 
-// partition returns a partition of the newest topic with this name, or nil.
-func (c *Committed) partition(topic string, partition int32) *view.PartitionRegistered {
+// Partition returns a partition of the newest topic with this name, or nil.
+func (c *Committed) Partition(topic string, partition int32) *view.PartitionRegistered {
 	if i, known := c.newest[partitionName{topic, partition}]; known {
 		return &c.Partitions[i]
 	}

@@ -65,7 +65,7 @@ func (d disks) withArchive(files []checks.FileRef) []checks.FileRef {
 func (d disks) Read(node int32, f checks.FileRef) []byte {
 	b, err := d.w.Volume(engine.NodeID(node), engine.VolumeID(f.Volume)).ReadFile(f.Path)
 	if err != nil && f.Path == archivePath {
-		return d.w.archive.data[:f.Size]
+		return d.w.archive.Prefix(f.Size)
 	}
 	if err != nil {
 		return nil

@@ -20,7 +20,7 @@ func (t Target) Flip(from, to string, until clock.Instant) {
 	done := false
 	release := t.World.AlterFrames(func(x, y engine.NodeID, frame []byte) {
 		if !done && x == a && y == b && t.Now() < until {
-			done = damage(frame, t.flipChoices)
+			done = CorruptRecords(frame, t.flipChoices)
 		}
 	})
 	t.FaultLog.Note(a, b, "slow")
@@ -43,9 +43,9 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// damage changes one byte in the records of one batch of the frame. It returns false if the frame
-// has no batch.
-func damage(frame []byte, draw *engine.Stream) bool {
+// CorruptRecords changes one byte in the records of one batch of the frame. It returns false if the
+// frame has no batch.
+func CorruptRecords(frame []byte, draw *engine.Stream) bool {
 	var batches [][]byte
 	for i := 0; i+batchRecords < len(frame); i++ {
 		if b, ok := batchIn(frame[i:]); ok {

@@ -43,7 +43,7 @@ func (t Target) Holds(e faults.Event) bool {
 		_, replica := t.Leader(plan.SplitPartition(e.Of))
 		return replica.HW >= e.To
 	}
-	p := t.Committed.partition(plan.SplitPartition(e.Of))
+	p := t.Committed.Partition(plan.SplitPartition(e.Of))
 	if p == nil {
 		return false
 	}

@@ -1,4 +1,4 @@
-package plan_test
+package cluster_test
 
 import (
 	"strings"
@@ -37,7 +37,7 @@ func TestAnActionPrintsAsItParses(t *testing.T) {
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		value := string(rapid.SliceOf(rapid.Byte()).Draw(t, "value"))
-		a := plan.Action{Verb: "send", Args: []string{"shop", "orders"}, With: []plan.Setting{{"key", "a"}, {"value", value}}}
+		a := plan.Action{Verb: "send", Args: []string{"shop", "orders"}, With: []plan.Setting{{Key: "key", Value: "a"}, {Key: "value", Value: value}}}
 		got, err := plan.ParseAction(a.Text())
 		if err != nil || got.Value("value", "missing") != value || got.Value("key", "") != "a" {
 			t.Fatalf("%q became %q, %v", a.Text(), got.Text(), err)

@@ -1,4 +1,4 @@
-package plan_test
+package cluster_test
 
 import (
 	"testing"
@@ -24,7 +24,7 @@ func TestPoliciesChangeOnlyForCompactedTopics(t *testing.T) {
 	c := plan.Client{Config: workload.Default(workload.Operator)}
 	c.Configs, c.Policies = 1, 1
 	for _, policy := range []string{"compact", "delete"} {
-		p := plan.Plan{Mode: plan.Unbounded, Clients: []plan.Client{c}, Topics: []plan.Topic{{Name: "t", Configs: []plan.Setting{{plan.CleanupPolicy, policy}}}}}
+		p := plan.Plan{Mode: plan.Unbounded, Clients: []plan.Client{c}, Topics: []plan.Topic{{Name: "t", Configs: []plan.Setting{{Key: plan.CleanupPolicy, Value: policy}}}}}
 		if err := p.CheckAdminChanges(&c); (err == nil) != (policy == "compact") {
 			t.Errorf("cleanup.policy=%s: %v", policy, err)
 		}
@@ -33,7 +33,7 @@ func TestPoliciesChangeOnlyForCompactedTopics(t *testing.T) {
 
 func TestAnOperatorMayExposeATopicToTheRetentionOfTheBrokers(t *testing.T) {
 	c := plan.Client{Config: workload.Default(workload.Operator)}
-	p := plan.Plan{Topics: []plan.Topic{{Name: "t", Configs: []plan.Setting{{"retention.bytes", "50000"}}}}}
+	p := plan.Plan{Topics: []plan.Topic{{Name: "t", Configs: []plan.Setting{{Key: "retention.bytes", Value: "50000"}}}}}
 	p.Set("log.retention.bytes", "3000")
 	for configs, want := range []int64{50000, 3000} {
 		c.Configs = configs

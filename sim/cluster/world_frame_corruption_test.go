@@ -1,34 +1,32 @@
-package world
+package cluster_test
 
 import (
 	"bytes"
-	"encoding/binary"
-	"hash/crc32"
 	"testing"
 
 	"trial/engine"
+	"trial/internal/kafka/record"
+	"trial/sim/cluster/world"
 )
 
-// batchOf returns a batch with a valid length and checksum. Other fields are zero.
-func batchOf(records string) []byte {
-	b := make([]byte, batchRecords, batchRecords+len(records))
-	b = append(b, records...)
-	binary.BigEndian.PutUint32(b[batchLengthAt:], uint32(len(b)-batchLenPart))
-	b[batchMagicAt] = batchMagic
-	binary.BigEndian.PutUint32(b[batchCRCAt:], crc32.Checksum(b[batchCovered:], castagnoli))
-	return b
+func batchOf(value string) []byte {
+	var b record.Builder
+	b.Reset(nil)
+	b.Add(0, nil, []byte(value))
+	return b.Batch()
 }
 
 // A flip changes one byte in the records of a batch, which the checksum detects. A frame without
 // records is not changed.
 func TestFlipDamagesOnlyWhatAChecksumCovers(t *testing.T) {
+	const batchRecords = 61 // the size of a batch header
 	draw := engine.NewStream(1, "test")
 	one, two := batchOf("first records"), batchOf("second")
 	head := []byte("some header of an answer, and then: ")
 	frame := bytes.Join([][]byte{head, one, two, []byte("tail")}, nil)
 	for range 200 {
 		got := bytes.Clone(frame)
-		if !damage(got, draw) {
+		if !world.CorruptRecords(got, draw) {
 			t.Fatal("no batch found")
 		}
 		var at []int
@@ -47,7 +45,7 @@ func TestFlipDamagesOnlyWhatAChecksumCovers(t *testing.T) {
 	}
 	for _, b := range [][]byte{nil, head, one[:len(one)-1], bytes.Repeat([]byte{2}, 500)} {
 		got := bytes.Clone(b)
-		if damage(got, draw) || !bytes.Equal(got, b) {
+		if world.CorruptRecords(got, draw) || !bytes.Equal(got, b) {
 			t.Errorf("%d bytes without a whole batch were damaged", len(b))
 		}
 	}

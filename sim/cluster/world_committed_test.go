@@ -1,4 +1,4 @@
-package world
+package cluster_test
 
 import (
 	"reflect"
@@ -6,6 +6,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/sim/cluster/world"
 )
 
 func TestOnlyTheFirstReportOfAChangeIsNew(t *testing.T) {
@@ -13,7 +14,7 @@ func TestOnlyTheFirstReportOfAChangeIsNew(t *testing.T) {
 		return view.PartitionRegistered{TP: view.TP{Topic: "t", ID: view.TopicID{id}}, Offset: offset}
 	}
 	broker := func(offset int64) engine.Fact { return view.BrokerRegistered{ID: 1, Offset: offset} }
-	var c Committed
+	var c world.Committed
 	for i, x := range []struct {
 		fact, was engine.Fact
 		isNew     bool
@@ -27,7 +28,7 @@ func TestOnlyTheFirstReportOfAChangeIsNew(t *testing.T) {
 			t.Errorf("fact %d: new is %v, after %v", i, isNew, was)
 		}
 	}
-	if p := c.partition("t", 0); p == nil || p.Offset != 5 {
+	if p := c.Partition("t", 0); p == nil || p.Offset != 5 {
 		t.Errorf("t-0 is %v", p)
 	}
 }

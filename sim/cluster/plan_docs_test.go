@@ -1,4 +1,4 @@
-package plan_test
+package cluster_test
 
 import (
 	"os"
@@ -9,7 +9,7 @@ import (
 )
 
 func TestThePageOfActionsIsComplete(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/reference/plans.md")
+	page, err := os.ReadFile("../../docs/reference/plans.md")
 	if err != nil {
 		t.Fatal(err)
 	}
