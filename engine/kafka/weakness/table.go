@@ -57,12 +57,12 @@ var table = []Row{
 	},
 	{
 		Kind: ForgottenWrite, Excuses: []Excuse{in(Transaction, "T9 V12 C4")},
-		Effect: "a transaction coordinator keeps the old state after a write times out, but the next coordinator loads the new one",
+		Effect: "a transaction coordinator keeps the old state after its write to __transaction_state times out, but the next coordinator loads the new one",
 		Helps:  "after a failed commit, retry only the commit, or start a new producer",
 	},
 	{
 		Kind: UnregisteredLeader, Excuses: wrongMarker(in(Replica, "W1 W2 W3 W12 W13 W17 W19 W22 W23 V4 C1"), in(Partition, "V5 V7 V14"), in(Transaction, "T4 T6 T9 V7 V14")),
-		Effect: "a broker that restarts within its session leads before it has registered, so its coordinators can overwrite records that it lost",
+		Effect: "a broker that restarts before its session expires leads before it has registered, so its coordinators can overwrite records that it lost",
 		Helps:  "after a power failure, start a broker only when broker.session.timeout.ms has passed",
 	},
 	{ // it excuses no rule: the stop counts as a crash, and the loss is an allowed one
@@ -82,7 +82,7 @@ var table = []Row{
 	},
 	{
 		Kind: StaleLogDirectory, Excuses: []Excuse{in(Replica, "W18")},
-		Effect: "a broker starts an empty log if the old one is in a failed directory, and the metadata names another directory or none",
+		Effect: "a broker starts an empty log if the old one is in a failed directory, and the cluster metadata assigns the replica to another directory or none",
 		Helps:  "repair a failed log directory before you start its broker",
 	},
 	{
@@ -108,7 +108,7 @@ var table = []Row{
 	{
 		Kind: DelayedISRChange, Excuses: []Excuse{in(Replica, "W3 W4")},
 		Effect: "a delayed AlterPartition request adds a replica to the ISR after its retry was refused, and the leader commits without that replica",
-		Helps:  "nothing; it ends when the leader gets the new metadata",
+		Helps:  "nothing; the risk ends when the leader gets the new metadata",
 	},
 	{
 		Kind: RestoredRecords, Case: "S", Excuses: []Excuse{in(Records, "G7 G10 L11 T1 T2 T3 T8 V6 W13 W17"), in(Outputs, "T8"), in(Inputs, "T1 T8")}, Avoidable: true,
