@@ -160,7 +160,7 @@ var table = []Fault{
 		Kind: PowerKind, Group: OnlyAll, Family: PeerFails, Clients: MayGiveUp, Drawn: OnRequest, Support: brokerDisks.but(Kafka, OwnSystem),
 	},
 	{
-		Name: "flip", Example: "flip n1 > n2 for 2s", Effect: "flips bits in one frame that carries records",
+		Name: "flip", Example: "flip n1 > n2 for 2s", Effect: "corrupts the records in one network message",
 		Syntax: For | OneWay, Target: Link, Harm: Garbles, Milder: None,
 		Kind: ErrorKind, Group: Network, Family: PeerFails, Clients: MayGiveUp, Drawn: ByDefault, Support: links.but(UnderTest, Stores),
 	},
