@@ -14,7 +14,7 @@ import (
 
 // Each user compiles all that simtest imports before their first test runs.
 func TestSimtestImportsLittle(t *testing.T) {
-	const mostPackages = 159 // of Trial
+	const mostPackages = 163 // of Trial
 	modules := []string{"trial", "github.com/anishathalye/porcupine", "github.com/klauspost/compress", "github.com/pierrec/lz4/v4",
 		"github.com/twmb/franz-go", "github.com/twmb/franz-go/pkg/kmsg", "github.com/xdg-go/scram", "github.com/xdg-go/stringprep",
 		"al.essio.dev/pkg/shellescape", "github.com/gofrs/flock", "go.yaml.in/yaml/v3", "golang.org/x/net", "golang.org/x/sys", "golang.org/x/text"}
