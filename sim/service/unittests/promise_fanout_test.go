@@ -16,7 +16,7 @@ import (
 )
 
 // ordersOf returns a check in which app-1 makes a call for each word of each order, one order every ten seconds. A word that begins with a
-// dash is attempted in vain. Each call has a timestamp and a generated id.
+// dash stands for a call that fails. Each call has a timestamp and a generated id.
 func ordersOf(kind promise.Kind, run int, orders ...string) *promise.Check {
 	var log promise.Log
 	calls := map[string][]promise.Call{}

@@ -117,7 +117,7 @@ func TestTitlesAreUniqueAndUseStandardTerms(t *testing.T) {
 	}
 }
 
-// A wording that matches nothing has a typo, or its row is gone.
+// Each template in title_table.go must match the title of some fault scenario. Otherwise it has a typo, or the scenario was deleted.
 func TestEachWordingIsUsed(t *testing.T) {
 	titles, placeholder := xslices.Map(everyName(), service.Title), regexp.MustCompile(`\{\w+\}`)
 	for _, wording := range inSource(t, "../title_table.go", `(?m)^\t\{".*, "(.*)"( \+ \w+)?\},$`) {

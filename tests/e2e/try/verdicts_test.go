@@ -40,7 +40,7 @@ func TestAFailureSaysWhatTheProcessDid(t *testing.T) {
 			"broken: {kind: stopped, promise: replicas-work, replica: app-1, code: did-not-rejoin}, should: '~^rejoin'"),
 		"it seeks back": service(out+single+",--no-shortcuts,--rate,5,--faults,calm", "habit seeks-back").gives(cli.ExitFail,
 			"broken: {kind: looping, code: redelivered-after-seek, record: {key: rec-53}, events: [{kind: output, line: ~no such account}]}"),
-		// No call can leave the instance, so only a rerun without the kill shows that it was still retrying after its commit.
+		// The network partition hides app-1's HTTP calls, so only a rerun without the kill shows that it still retried after its commit.
 		"it commits before a retry": service(prompt+","+single+",--calls,/charge,--faults,brief: 1s cut app-1 | endpoint for 9s; 7s kill app-1 for 1s", "commit-first call").gives(cli.ExitFail,
 			"broken: {code: commit-before-work, events: [{kind: consumed, proves: true}, {kind: committed, proves: true}, {kind: fault}]}"),
 	}.run(t)

@@ -101,7 +101,7 @@ func (d deployment) expect(t *testing.T, patterns ...string) {
 	trytest.ExpectJSON(t, 0, string(output), 0, patterns...)
 }
 
-// deployments has trials by name, each with a pattern for its report.
+// deployments is a table test: it maps the name of a subtest to a scripted service, and a pattern that its JSON report must match.
 type deployments map[string]struct {
 	deployment
 	want string
