@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"trial/client"
+	"trial/clock"
 )
 
 // OperatorSettings are the settings of an operator.
@@ -51,14 +52,25 @@ type operator struct {
 
 func (w *operator) boot() error {
 	err := w.adminBase.boot()
-	w.throttled = w.cfg.Throttle != 0 // set by an earlier incarnation
 	if err == nil {
 		w.a.Cluster().Want(w.topicName(0))
 	}
-	if w.cfg.Recreate { // an earlier incarnation may have deleted any topic
-		w.missAll()
-	}
+	w.doubt()
 	return err
+}
+
+// recheckEvery is how often an operator that has ended its changes undoes them again.
+const recheckEvery = 5 * clock.Second
+
+// doubt assumes that a throttle is set and that the topics are deleted, as far as this operator does either. An earlier
+// incarnation may have done so, or a request that was delayed until after its retry.
+func (w *operator) doubt() {
+	w.throttled = w.cfg.Throttle != 0
+	if w.cfg.Recreate {
+		for i := range w.numTopics() {
+			w.missing = append(w.missing, i)
+		}
+	}
 }
 
 func (w *operator) begin() {
@@ -70,8 +82,12 @@ func (w *operator) begin() {
 	case len(w.missing) > 0:
 		w.createMissing()
 	case w.over():
-		if w.cfg.Recreate { // a late request may still delete a topic
-			w.after(recheckEvery, func() { w.missAll(); w.begin() })
+		if w.cfg.Recreate || w.cfg.Throttle != 0 {
+			w.after(recheckEvery, func() {
+				w.h.Probe("client.operator.recheck")
+				w.doubt()
+				w.begin()
+			})
 		}
 	case w.cfg.Recreate:
 		w.replaceTopic()

@@ -33,16 +33,6 @@ func (w *operator) replaceTopic() {
 	})
 }
 
-// recheckEvery is how often an operator that has ended its changes makes sure that the topics exist.
-const recheckEvery = 5 * clock.Second
-
-// missAll notes that any topic may be missing.
-func (w *operator) missAll() {
-	for i := range w.numTopics() {
-		w.missing = append(w.missing, i)
-	}
-}
-
 // createMissing creates a topic that may not exist. It does not end before every topic exists, because the other
 // clients use them.
 func (w *operator) createMissing() {
