@@ -203,7 +203,7 @@ var table = []Fault{
 		Support: everywhere("thread stalls").but(VirtualThreads, RealTime).but(Threads, Live, Simulated, Brokers, OwnSystem),
 	},
 	{
-		Name: "deny", Example: "deny write to app-1 for 60s", Effect: "revokes a permission",
+		Name: "deny", Example: "deny write to app-1 for 60s", Effect: "revokes [a Kafka permission](service-faults.md#kafka-errors)",
 		Syntax: For | Until | Permission, Target: Permissions, Harm: Fails, Milder: None,
 		Kind: ErrorKind, Group: OnlyAll, Family: Refusals, Clients: MayGiveUp, Drawn: OnRequest,
 		Support: everywhere("lost permissions").but(Service, Brokers).but(Refusing, Engines).but(UnderTest, Stores).but(Kafka, OwnSystem),

@@ -62,7 +62,7 @@ var table = []Row{
 	},
 	{
 		Kind: UnregisteredLeader, Excuses: wrongMarker(in(Replica, "W1 W2 W3 W12 W13 W17 W19 W22 W23 V4 C1"), in(Partition, "V5 V7 V14"), in(Transaction, "T4 T6 T9 V7 V14")),
-		Effect: "a broker that restarts before its session expires leads before it has registered, so its coordinators can overwrite records that it lost",
+		Effect: "a broker that restarts before its session expires still acts as leader, so if it lost unsynced records, its coordinators write others at the same offsets",
 		Helps:  "after a power failure, start a broker only when broker.session.timeout.ms has passed",
 	},
 	{ // it excuses no rule: the stop counts as a crash, and the loss is an allowed one
@@ -103,7 +103,7 @@ var table = []Row{
 	{
 		Kind: ClearedELR, Case: "U", Excuses: []Excuse{in(Partition, "V3")}, Avoidable: true,
 		Effect: "a change of min.insync.replicas clears the ELR, so a partition without a leader gets none",
-		Helps:  "change min.insync.replicas only while all partitions have leaders; afterwards only an unclean election helps",
+		Helps:  "change min.insync.replicas only while all partitions have leaders; a stuck partition needs an unclean election",
 	},
 	{
 		Kind: DelayedISRChange, Excuses: []Excuse{in(Replica, "W3 W4")},
@@ -148,7 +148,7 @@ var table = []Row{
 	},
 	{
 		Kind: SkippedAssignment, Excuses: []Excuse{in(Group, "V7")}, Avoidable: true,
-		Effect: "a static group leader that restarts computes no assignment (KIP-814), so partitions that it had missed stay unassigned",
+		Effect: "a static group leader that restarts computes no assignment (KIP-814), so newly added partitions stay unassigned",
 		Helps:  "trigger a rebalance after you add partitions",
 	},
 	{
@@ -158,7 +158,7 @@ var table = []Row{
 	},
 	{
 		Kind: LateShareStateChange, Excuses: []Excuse{in(Group, "S9")}, Avoidable: true,
-		Effect: "after a share group or its offsets are deleted, a late request can leave a partition without usable state",
+		Effect: "after a share group or its offsets are deleted, a delayed request to the share coordinator can keep the group from consuming a partition",
 		Helps:  "reset the group's offsets, or use a new group id",
 	},
 }
