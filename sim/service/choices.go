@@ -143,6 +143,15 @@ func (c Choices) Decode(input []byte) faults.Schedule {
 	return faults.Schedule(xslices.Map(chosen[:min(len(chosen), MostChosen)], c.Fault)).Sorted()
 }
 
+// Share returns the i-th of n inputs for Decode. Together they have every form once, if three for each input are enough.
+func (c Choices) Share(i, n int) []byte {
+	input := []byte{}
+	for form := i; form < min(len(c.forms), 3*n); form += n {
+		input = append(input, byte(form))
+	}
+	return input
+}
+
 // HitsService reports whether the first target of a fault is "service K", or a faults.Instance.
 func HitsService(f faults.Fault) bool {
 	return len(f.Left) > 0 && f.Left[0].Node == faults.Service && f.Left[0].Of != ""

@@ -43,3 +43,21 @@ func TestEveryInputIsValidAndAByteChangesLittle(t *testing.T) {
 		}
 	}
 }
+
+func TestTenInputsShareEveryForm(t *testing.T) {
+	c := service.ChoicesOf(&plan.Plan{Brokers: 3, For: plan.DefaultFor}, service.AllFaults)
+	var got, want []string
+	for i := range 10 {
+		for _, f := range c.Decode(c.Share(i, 10)) {
+			got = append(got, f.String())
+		}
+	}
+	for form := range c.Len() {
+		want = append(want, c.Fault(service.Choice{Form: form}).String())
+	}
+	slices.Sort(got)
+	slices.Sort(want)
+	if !slices.Equal(got, want) {
+		t.Errorf("the inputs have %q, want %q", got, want)
+	}
+}

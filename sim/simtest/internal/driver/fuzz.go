@@ -25,7 +25,8 @@ import (
 func Fuzz(f *testing.F, of *testrun.Test) {
 	f.Helper()
 	r := NewRunner(of)
-	if err := cmp.Or(r.InputOf(0).err, r.Config.CheckGuided("the fuzzer", "-fuzztime")); err != nil {
+	first := r.InputOf(0)
+	if err := cmp.Or(first.err, r.Config.CheckGuided("the fuzzer", "-fuzztime")); err != nil {
 		f.Fatal(escape.Text(err.Error()))
 	}
 	if r.Config.RealBrokers() {
@@ -33,7 +34,11 @@ func Fuzz(f *testing.F, of *testrun.Test) {
 	}
 	r.Seeds = selectSeeds(f, r.Config)
 	for i := range r.Config.Seeds {
-		f.Add(r.Seeds.Seed(i), []byte{})
+		choices := []byte{}
+		if r.Config.Live { // it has no repeats that aim at the steps of a service
+			choices = r.Config.Choices(&first.Plan).Share(i, r.Config.Seeds)
+		}
+		f.Add(r.Seeds.Seed(i), choices)
 	}
 	if child.RunDir != "" {
 		f.Fuzz(func(t *testing.T, _ uint64, _ []byte) { child.Serve(t, of) })
@@ -91,7 +96,8 @@ func (x *Executor) fuzzInTest(t *testing.T, seed uint64, choices []byte) {
 	if x.Search.HasEnded() || x.Search.Replays {
 		t.Skip("an earlier run ended the test")
 	}
-	x.tryChosen(x.decode(seed, choices, !strings.HasPrefix(path.Base(t.Name()), "seed#")))
+	isBareSeed := len(choices) == 0 && strings.HasPrefix(path.Base(t.Name()), "seed#")
+	x.tryChosen(x.decode(seed, choices, !isBareSeed))
 }
 
 // fuzzWorker runs the inputs of one process of the fuzzer. The fuzzer takes an input that needs ten seconds for a deadlock, so each
