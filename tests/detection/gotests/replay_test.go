@@ -35,7 +35,7 @@ func TestAMutantIsFoundAndReplays(t *testing.T) {
 	m := usertest.Write(t, t.TempDir())
 	out := m.Fails(t, "go test -o mutants.test -tags mutants -run '^TestPlantedBug$' .")
 	told := usertest.Story(t, out)
-	usertest.Find(t, told, `^rule ([A-Z]+\d*) [a-z ]+: `)
+	usertest.Find(t, told, `^rule ([A-Z]+\d*) [a-z -]+: `)
 	if !isShrunk(t, out, 4) {
 		t.Error(out)
 	}
