@@ -27,6 +27,12 @@ func TestVerdicts(t *testing.T) {
 	accepted := scriptedLoss
 	accepted.Accepted, accepted.Situations = "known", []string{afterCommit, "tombstone"}
 	baseline := search.Plan{Selection: []string{"quick"}, Mistakes: baseline.List{accepted}}
+	// A service repeats outputs if a backlog has odd records, and has another habit if it has none.
+	withoutOdd := func(h habit) func(string) habit {
+		return func(name string) habit {
+			return map[string]habit{oddInBatch: repeats, oddInBatch + ", but without these": h}[name]
+		}
+	}
 	for name, c := range map[string]struct {
 		search.Plan
 		habit func(string) habit
@@ -40,6 +46,8 @@ func TestVerdicts(t *testing.T) {
 		"an advisory situation":           {of("likely"), only(repeats, "tombstone"), verdict.Pass},
 		"a loss in an advisory one":       {of("likely"), only(loses, "tombstone"), verdict.Fail},
 		"a loss behind a warning":         {of("likely"), only(repeatsAndLoses, "tombstone"), verdict.Fail},
+		"only odd records do harm":        {of("likely"), withoutOdd(works), verdict.Pass},
+		"odd records hide a failure":      {of("likely"), withoutOdd(repeats), verdict.Fail},
 		"a record after the limited wait": {of("likely"), only(isLate, "tombstone"), verdict.Pass},
 		"an accepted advisory loss":       {search.Plan{Selection: []string{"likely"}, Mistakes: baseline.Mistakes}, only(loses, "tombstone"), verdict.Pass},
 		"longer waits refute a failure":   {of("quick"), only(isSlow, afterCommit), verdict.Pass},

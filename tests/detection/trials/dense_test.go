@@ -10,22 +10,19 @@ import (
 	"trial/tests/internal/trials"
 )
 
-func TestOddRecordsAmongOrdinaryOnes(t *testing.T) {
+func TestTheRestOfABatchMustNotBeDropped(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
-	const onlyOddRecords = "--shard=1/1000"
-	for service, c := range map[string]struct {
-		code int
-		want []string
-	}{
-		"breaks":    {cli.ExitPass, []string{`remarks: [{level: warning, code: lost, scenario: '~^together: a backlog \+ odd records$'}]`, "remarks: {not: [{group: 2}]}"}},
-		"overflows": {cli.ExitFail, []string{"situations: [{family: dense, result: failed, name: '~^together: .* odd records, but without these$'}]"}},
+	const oddRecords = "--shard=1/1000" // the first shard has all of them
+	for service, c := range map[string]struct{ selection, family string }{
+		"breaks":    {oddRecords, "odd-input"}, // it fails although these scenarios are advisory
+		"overflows": {"--situations=dense", "dense"},
 	} {
 		t.Run(service, func(t *testing.T) {
 			detect.Resume(t)
 			t.Parallel()
-			code, output := trials.JSON(t, "try", "-v", "--jobs=1", "--in=orders", "--out=invoices", "--replicas=1", "--artifacts=", "--situations=all", onlyOddRecords, "--", trials.App(t), testapp.Batching, service)
-			trytest.ExpectJSON(t, code, output, c.code, c.want...)
+			code, output := trials.JSON(t, "try", "-v", "--jobs=1", "--in=orders", "--out=invoices", "--replicas=1", "--artifacts=", c.selection, "--", trials.App(t), testapp.Batching, service)
+			trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: lost, code: commit-without-output}", "situations: [{family: "+c.family+", result: failed}]")
 		})
 	}
 }

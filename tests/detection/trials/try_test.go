@@ -19,7 +19,7 @@ func TestTryChecksVariantsOfPromises(t *testing.T) {
 		want           string
 	}{
 		"a kind of faults":   {out + "--faults,deployments,--rounds,2", "", cli.ExitPass, "verdict: pass, assumptions: ['~: crashes, network, brokers$']"},
-		"nobody reads it":    {out + "--faults,8s kill app-1 for 0.1s,--within,1s", "", cli.ExitFail, "broken: {code: not-fetching, events: [{kind: assigned, topic: orders}, {kind: not-consumed}, {kind: rebalance}]}"},
+		"nobody reads it":    {out + "--faults,8s kill app-1 for 0.1s,--within,1s", "one-topic", cli.ExitFail, "broken: {code: not-fetching, events: [{kind: assigned, topic: orders}, {kind: not-consumed}, {kind: rebalance}]}"},
 		"a crash of its own": {out + "--faults,calm", "commit-first poison", cli.ExitFail, "broken: {kind: lost}, output: [~cannot parse the order]"},
 		"a retry topic":      {out + none + ",--topic,retries", "retry", cli.ExitFail, "broken: {record: {key: rec-7}, events: [{kind: produced, topic: retries}, {kind: committed, topic: retries}]}, faults: []"},
 		"a changelog":        {out + none + ",--topic,store-changelog", "retry changelog", cli.ExitFail, "broken: {kind: lost, events: [{kind: committed, topic: orders}]}"},
