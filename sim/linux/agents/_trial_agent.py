@@ -83,12 +83,17 @@ def entry_point(function: "Any") -> "Any":
         except (RecursionError, MemoryError):  # the program is at a limit, and goes on without the event
             return None
         except Exception as error:
-            if is_from_signal_handler(error):
+            if is_from_extension(error) or is_from_signal_handler(error):
                 raise
             send("failure", '"text":' + quote(f"{type(error).__name__} in {function.__name__}: {error}"))
             return None
 
     return guarded
+
+
+def is_from_extension(error: Exception) -> bool:
+    """C code may call the program while an exception is set. Python raises that later, perhaps as the cause of a SystemError."""
+    return type(error) is SystemError or type(error).__module__ != "builtins"
 
 
 def is_from_signal_handler(error: Exception) -> bool:

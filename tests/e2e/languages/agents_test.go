@@ -116,10 +116,15 @@ func TestAFailureOfAnAgentIsNotThrownIntoTheProgram(t *testing.T) {
 	}
 }
 
-func TestAnErrorOfASignalHandlerPassesThroughTheAgent(t *testing.T) {
-	w, _, err := runScript(t, scripts(t), commandOf(t, "python interrupted.py"), &linux.CodeSetting{})
-	if err != nil || !strings.Contains(outputOf(w), "\nend\n") {
-		t.Errorf("the run ends with %v, after\n%s", err, outputOf(w))
+// The errors come from a signal handler, and from an extension.
+func TestAnErrorOfTheProgramPassesThroughTheAgent(t *testing.T) {
+	dir := scripts(t)
+	suite.Must(t, exec.Command(suite.Tool(t, "cc"), "-shared", "-fPIC", "-o", dir+"/pending.so", dir+"/pending.c"))
+	for _, script := range []string{"interrupted.py", "pending.py"} {
+		w, _, err := runScript(t, dir, commandOf(t, "python "+script), &linux.CodeSetting{})
+		if err != nil || !strings.Contains(outputOf(w), "\nend\n") {
+			t.Errorf("%s ends with %v, after\n%s", script, err, outputOf(w))
+		}
 	}
 }
 
