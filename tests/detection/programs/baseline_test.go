@@ -98,7 +98,7 @@ stale?   if (Date.now() - m.timestamp > 10000) {
 stale?     return;
 stale?   }
 tax?   if (!(await taxed(m))) return;
-  await sleep(10);
+  await sleep(30); // it outlasts a commit, because named scenarios try no crash windows
 slower?   await sleep(7);
   try {
 slower!     await post("/charge", m.value);
