@@ -27,7 +27,7 @@ func TestTryFamiliesOfSituations(t *testing.T) {
 	}{
 		"a correct service": {"--out,invoices,--situations,sequences", "", 0,
 			[]string{pass, "map: {services: [{name: app, reads: [orders], groups: [g], writes: [invoices]}]}",
-				"families: [{family: sequences, occurred: '>20', failed: 0, notReached: 0, notTried: 0}], situations: [{result: not tried}]"}},
+				"families: [{family: sequences, occurred: 23, failed: 0, notReached: 0, notTried: 0}], situations: [{result: not tried}]"}},
 		// The service sends no idempotency key. A lost response and a late commit both repeat the call, but they are different causes.
 		"three causes": {"--calls,/charge,--promise,once,--situations,peer-refuses,--keep-going", "call checks-status ignores-429", 1,
 			[]string{"broken: {kind: lost, promise: ~^once, events: [{kind: call, status: 429}]}, replay: ~^simrun try, families: [{family: peer-refuses}], others: '<3'",
