@@ -59,11 +59,11 @@ func (w *operator) boot() error {
 	return err
 }
 
-// recheckEvery is how often an operator that has ended its changes undoes them again.
+// recheckEvery is how often a finished operator removes its replication throttles and creates its topics again.
 const recheckEvery = 5 * clock.Second
 
-// doubt assumes that a throttle is set and that the topics are deleted, as far as this operator does either. An earlier
-// incarnation may have done so, or a request that was delayed until after its retry.
+// doubt makes begin remove the throttles and create the topics, if this operator ever sets throttles or deletes topics.
+// It may have done that before a crash, or a delayed request may still do it after the retry has succeeded.
 func (w *operator) doubt() {
 	w.throttled = w.cfg.Throttle != 0
 	if w.cfg.Recreate {

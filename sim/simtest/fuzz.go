@@ -68,8 +68,8 @@ func (fn steppedFunction) withCleanups(c *Cluster) error {
 //
 // An input's number is a seed, with the faults and aimed repeats that it has in Run, and its bytes add up to eight
 // faults. Config.Situations is ignored. Failures are shrunk and saved as in Run. Without -fuzz, go test runs the
-// regression cases, Config.Seeds seeds, and the inputs in testdata/fuzz. For a Live function, those seeds also try each
-// kind of fault that the bytes can add.
+// regression cases, Config.Seeds seeds, and the inputs in testdata/fuzz. For a Live function, each of those seeds gets
+// up to three more faults, such as a kill after a database call, so that ten seeds try every kind.
 //
 // On linux/amd64, an input is interesting only if it covers new code in your module, or hits a step of a service with a
 // new kind of fault. A Live function runs in a child process, so the fuzzer gets no coverage feedback from it. The fuzzer

@@ -116,7 +116,7 @@ func TestAFailureOfAnAgentIsNotThrownIntoTheProgram(t *testing.T) {
 	}
 }
 
-// The errors come from a signal handler, and from an extension.
+// A signal handler or a C extension may raise a Python exception while the agent's code runs.
 func TestAnErrorOfTheProgramPassesThroughTheAgent(t *testing.T) {
 	dir := scripts(t)
 	suite.Must(t, exec.Command(suite.Tool(t, "cc"), "-shared", "-fPIC", "-o", dir+"/pending.so", dir+"/pending.c"))
